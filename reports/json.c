@@ -253,6 +253,24 @@ static void add_failure(struct text *out, const struct outcome_failure *failure)
     text_add(out, "}");
 }
 
+static void add_groups(struct text *out, const struct outcome_finding *finding)
+{
+    json_add_line(out, "groups", "[");
+    for (enum finding_cause cause = 0; cause < FINDING_CAUSES; cause++) {
+        const struct finding_group *group = &finding->groups[cause];
+        if (group->runs > 0) {
+            json_add_line(out, NULL, "{");
+            json_add_string(out, "after", finding_cause_name(cause));
+            json_add_integer(out, "runs", group->runs);
+            json_add_integer(out, "cell", group->example.cell);
+            json_add_seed(out, "seed", group->example.seed);
+            json_add_string(out, "replay", group->example.replay);
+            text_add(out, "}");
+        }
+    }
+    text_add(out, "]");
+}
+
 static void add_finding(struct text *out, const struct outcome_finding *finding)
 {
     const struct outcome_failure *example = &finding->example;
@@ -276,6 +294,7 @@ static void add_finding(struct text *out, const struct outcome_finding *finding)
     json_add_string(out, "replay", example->replay);
     json_add_string(out, "struck", example->struck);
     json_add_string(out, "filesystem", example->filesystem);
+    add_groups(out, finding);
     text_add(out, "}");
 }
 

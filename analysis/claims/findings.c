@@ -12,7 +12,9 @@
  * preferred, and then the shortest run.
  *
  * Example: 8 runs crash in one function and then lose a write, and 1 run only loses a write. That
- * gives two findings. The run to replay for the lost write is the one without a crash. */
+ * gives two findings. The run to replay for the lost write is the one without a crash.
+ *
+ * A search also divides each finding's runs into groups, by the faults before the failure. */
 #include "analysis/check/signature.h"
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
@@ -24,9 +26,14 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/outage.h"
 
+#include <limits.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* The fault mix shows some known bugs only once in hundreds of seeds. */
+#define MIXED_RUNS_FOR_ABSENCE 1000
 
 struct grouping {
     struct vec items; /* struct outcome_finding */
@@ -46,7 +53,8 @@ enum {
     AT_VERDICT,
     AT_SIGNATURE,
     AT_STACK,
-    AT_SPOILED /* the digest of the run that this known bug spoiled, or NULL */
+    AT_SPOILED, /* the digest of the run that this known bug spoiled, or NULL */
+    AT_RUN
 };
 
 /* Violations are ordered by time. Of simultaneous ones, the known ones come first, and then the
@@ -60,10 +68,11 @@ static const char violations_sql[] =
     "json_extract(v.detail, '$.signature'), ifnull(json_extract(v.detail, '$.stack'), ''), "
     "iif(v.known, (SELECT n.text FROM note n WHERE n.run_id=v.run_id AND "
     "n.kind='" NOTE_SPOILED_WORD "' AND "
-    "instr(json_extract(v.detail, '$.signature'), n.subject)=1), NULL) "
+    "instr(json_extract(v.detail, '$.signature'), n.subject)=1), NULL), r.run_id "
     "FROM violation v CROSS JOIN run r "
     "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
-    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '', NULL FROM run r "
+    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '', NULL, run_id "
+    "FROM run r "
     "WHERE verdict<>'pass' AND verdict='error'";
 
 static bool is_expected(const struct judging *judging, uint32_t cell, const char *check,
@@ -103,6 +112,54 @@ static bool is_clearer(const struct asked *asked, const struct outcome_failure *
     return a->events != b->events ? a->events < b->events
            : a->seed != b->seed   ? a->seed < b->seed
                                   : a->cell < b->cell;
+}
+
+/* A run whose process died has no time of failure, so all its faults count. */
+static enum finding_cause cause_of(struct judging *judging, const struct query_rows *violation)
+{
+    const struct results_value *time = &violation->values[AT_TIME];
+    enum finding_cause cause = FINDING_AFTER_NONE;
+    struct query_rows row =
+        query_select(judging->query, violation->cell,
+                     "SELECT max(kind='NodeChaos' AND action NOT IN('pause','suspend')), "
+                     "max(action IN('power-loss','node-loss')), "
+                     "max(action='wipe' OR kind='IOChaos' AND action<>'latency') "
+                     "FROM fault WHERE run_id=%lld AND start_ns<=%lld",
+                     (long long)violation->values[AT_RUN].integer,
+                     time->type == RESULTS_NULL ? LLONG_MAX : llround(time->real * 1e9));
+    while (query_next(&row)) {
+        const bool has_lost_power = row.values[1].integer != 0;
+        if (row.values[2].integer != 0) {
+            cause = has_lost_power ? FINDING_AFTER_BOTH : FINDING_AFTER_DISK_FAULT;
+        } else if (row.values[0].integer != 0) {
+            cause = has_lost_power ? FINDING_AFTER_POWER_LOSS : FINDING_AFTER_CRASH;
+        }
+    }
+    return cause;
+}
+
+static const char *replay_of(struct judging *judging, const struct query_rows *row)
+{
+    const struct results_value *values = row->values;
+    const char *replay = query_replay(judging->query, row->cell, values[AT_SEED].text);
+    if (values[AT_SPOILED].type == RESULTS_NULL || replay[0] == '\0') {
+        return replay;
+    }
+    /* The digest selects the seed's first run. */
+    return arena_printf(&judging->outcome->arena, "%s --seed %s --expect-hash %s",
+                        judging->asked->cells[row->cell].replay, values[AT_SEED].text,
+                        values[AT_SPOILED].text);
+}
+
+static void add_to_group(struct judging *judging, struct outcome_finding *finding,
+                         const struct query_rows *row, const struct outcome_failure *run)
+{
+    struct finding_group *group = &finding->groups[cause_of(judging, row)];
+    finding->group_count += group->runs == 0;
+    if (group->runs++ == 0 || is_clearer(judging->asked, run, &group->example)) {
+        group->example = *run;
+        group->example.replay = replay_of(judging, row);
+    }
 }
 
 static void take_violation(struct judging *judging, struct grouping *grouping,
@@ -147,16 +204,14 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
     finding->spoiled_runs += is_new_run && has_spoiled;
     map_put(&grouping->runs, pair, 0);
     finding->first_in += is_first;
+    if (is_first && judging->asked->cells[row->cell].spec->mix != NULL) {
+        add_to_group(judging, finding, row, &run);
+    }
     if (is_better) {
         run.verdict = query_text(judging->query, values[AT_VERDICT].text);
         run.reason = query_text(judging->query, check);
         run.message = query_text(judging->query, values[AT_MESSAGE].text);
-        run.replay = query_replay(judging->query, row->cell, values[AT_SEED].text);
-        if (has_spoiled && run.replay[0] != '\0') { /* the digest selects the seed's first run */
-            run.replay = arena_printf(&judging->outcome->arena, "%s --seed %s --expect-hash %s",
-                                      judging->asked->cells[row->cell].replay, values[AT_SEED].text,
-                                      values[AT_SPOILED].text);
-        }
+        run.replay = replay_of(judging, row);
         finding->example = run;
         finding->has_one_outage = has_one_outage;
         finding->stack = query_text(judging->query, values[AT_STACK].text);
@@ -330,6 +385,8 @@ static void find_unmatched(struct judging *judging, struct outcome_findings *fin
     struct map seen;
     vec_init(&patterns, sizeof(const char *), UINT32_MAX);
     map_init(&seen);
+    findings->may_be_fixed = judging->asked->cells[0].spec->mix == NULL ||
+                             judging->outcome->runs >= MIXED_RUNS_FOR_ABSENCE;
     for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
         const struct run_spec *spec = judging->asked->cells[cell].spec;
         for (uint32_t i = 0; i < spec->known_count; i++) {
@@ -350,8 +407,10 @@ static void find_unmatched(struct judging *judging, struct outcome_findings *fin
                     .cell = OUTCOME_WHOLE,
                     .topic = "unmatched",
                     .name = arena_printf(&judging->outcome->arena, "unmatched %s", pattern),
-                    .observed = "no run showed this known bug; if it is fixed, remove it "
-                                "from knownDefects",
+                    .observed = findings->may_be_fixed
+                                    ? "no run showed this known bug; if it is fixed, remove it "
+                                      "from knownDefects"
+                                    : "no run showed this known bug",
                     .is_open = true});
         }
     }
@@ -396,7 +455,7 @@ void judge_findings(struct judging *judging)
         claim_finding(judging, finding);
         causes += finding->first_in > 0;
         findings->is_informative |= causes > 1 || finding->is_accepted ||
-                                    *finding->conditions != '\0' ||
+                                    *finding->conditions != '\0' || finding->group_count > 1 ||
                                     strcmp(finding->signature, finding->example.reason) != 0;
     }
     find_unmatched(judging, findings);

@@ -7,6 +7,31 @@
 
 #include "analysis/outcome/outcome.h"
 
+/* The faults before a failure that can change what a node has on its disk. Two bugs often have one
+ * symptom, but need different faults. */
+enum finding_cause {
+    FINDING_AFTER_NONE,
+    FINDING_AFTER_CRASH, /* and none of the following */
+    FINDING_AFTER_POWER_LOSS,
+    FINDING_AFTER_DISK_FAULT,
+    FINDING_AFTER_BOTH, /* a power loss and a disk fault */
+    FINDING_CAUSES
+};
+
+/* The runs of a finding that had the same kinds of fault before it. */
+struct finding_group {
+    int64_t runs;                   /* 0: no such group */
+    struct outcome_failure example; /* only its cell, seed, events and replay command */
+};
+
+static inline const char *finding_cause_name(enum finding_cause cause)
+{
+    static const char *const names[FINDING_CAUSES] = {
+        "no crash or disk fault", "a crash or restart", "a power loss", "a disk fault",
+        "a power loss and a disk fault"};
+    return names[cause];
+}
+
 struct outcome_finding {
     const char *signature;
     bool is_accepted;   /* by `knownDefects` */
@@ -23,6 +48,9 @@ struct outcome_finding {
     /* The shortest run in which it came first, or else the shortest. `reason` is the check. */
     struct outcome_failure example;
     const char *stack; /* lines with the top of the program's stack in that run, or "" */
+    /* Only the fault mix has groups. They divide the runs that `first_in` counts. */
+    struct finding_group groups[FINDING_CAUSES];
+    uint32_t group_count; /* of those with runs */
 };
 
 struct outcome_findings {
@@ -31,6 +59,7 @@ struct outcome_findings {
     uint32_t count;
     const char **unmatched; /* signatures of `knownDefects` that no run showed */
     uint32_t unmatched_count;
+    bool may_be_fixed; /* the runs were enough to suggest that the unmatched bugs are gone */
     /* The findings say more than the results of the checks: there are several first failures, an
      * accepted one, or a signature that is not just the name of a check. */
     bool is_informative;

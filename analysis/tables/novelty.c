@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Estimates whether more seeds are worth running: how likely is one more run to show a new kind of
- * failure, or to reach a new instrumented point in the code?
+ * Estimates how likely one more run is to show a new kind of failure, or to reach a new
+ * instrumented point in the code. It says nothing about a bug that is rarer than one in all runs.
  *
  * Count the runs that showed something that no other run did, and divide by the number of runs
  * (Good, "The population frequencies of species", Biometrika 40, 1953).

@@ -246,7 +246,8 @@ static void add_findings(struct page *page, bool is_accepted, const char *before
         table_row_end(page);
     }
     table_end(page);
-    for (uint32_t i = 0; is_accepted && findings != NULL && i < findings->unmatched_count; i++) {
+    const bool has_advice = is_accepted && findings != NULL && findings->may_be_fixed;
+    for (uint32_t i = 0; has_advice && i < findings->unmatched_count; i++) {
         text_add(&page->text, "<p>No run showed the known bug <code>");
         html_escape(&page->text, findings->unmatched[i]);
         text_add(&page->text,

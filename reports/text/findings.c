@@ -90,6 +90,23 @@ static void print_finding(const struct asked *asked, const struct outcome_findin
     print_replay(asked, &finding->example, out);
 }
 
+/* A single group says nothing that its finding has not said. */
+static void print_groups(const struct outcome_finding *finding, FILE *out)
+{
+    if (finding->group_count < 2) {
+        return;
+    }
+    fputs("      Different faults came before this failure, so it may stand for several bugs:\n",
+          out);
+    for (enum finding_cause cause = 0; cause < FINDING_CAUSES; cause++) {
+        const struct finding_group *group = &finding->groups[cause];
+        if (group->runs > 0) {
+            fprintf(out, "        %lld run%s after %s\n          %s\n", (long long)group->runs,
+                    group->runs == 1 ? "" : "s", finding_cause_name(cause), group->example.replay);
+        }
+    }
+}
+
 static void print_accepted(const struct outcome_findings *findings, const char *gap, FILE *out)
 {
     bool is_headed = false;
@@ -105,6 +122,7 @@ static void print_accepted(const struct outcome_findings *findings, const char *
         print_text("    ", finding->signature, out);
         print_text(": ", finding->reason, out);
         fprintf(out, "\n      %s\n      %s\n", finding->counts, finding->example.replay);
+        print_groups(finding, out);
     }
 }
 
@@ -130,7 +148,8 @@ void text_known_bugs(const struct outcome *outcome, FILE *out)
 void text_unmatched(const struct outcome *outcome, FILE *out)
 {
     const struct outcome_findings *findings = outcome->findings;
-    for (uint32_t i = 0; findings != NULL && i < findings->unmatched_count; i++) {
+    for (uint32_t i = 0;
+         findings != NULL && findings->may_be_fixed && i < findings->unmatched_count; i++) {
         print_text("  warning: no run showed the known bug '", findings->unmatched[i], out);
         fputs("'. If it is fixed, remove it from knownDefects.\n", out);
     }
@@ -242,11 +261,12 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
     for (uint32_t i = 0; is_grouped && i < findings->count && !findings->items[i].is_accepted;
          i++) {
         print_finding(asked, &findings->items[i], out);
+        print_groups(&findings->items[i], out);
     }
     print_runs(asked, outcome, is_grouped ? "unknown" : NULL, out);
     if (findings != NULL) {
         print_accepted(findings, gap, out);
-        fputs(findings->unmatched_count > 0 ? gap : "", out);
+        fputs(findings->may_be_fixed && findings->unmatched_count > 0 ? gap : "", out);
         text_known_bugs(outcome, out);
         text_unmatched(outcome, out);
     }

@@ -4,7 +4,7 @@ summary: Chroma under the generic fault mix
 description: >
   Does a Chroma server keep its embeddings through kills, power losses and disk errors? No. Nothing
   here aims at a particular bug, and the other Chroma scenarios show one cause each. To search, run
-  many seeds with `--seed 1..1000 --time-budget 20m`.
+  many seeds with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: durability, tier: server}
 time: {warmup: 0s, limit: 6s}
 system:

@@ -5,7 +5,7 @@ summary: Consul under the generic fault mix
 description: >
   Which bugs does Consul have? Each seed draws faults, operator actions and options from the fault
   model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
-  with `--seed 1..1000 --time-budget 20m`.
+  with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {limit: 30s}
 faultMix: true

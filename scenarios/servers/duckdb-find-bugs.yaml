@@ -4,7 +4,7 @@ summary: DuckDB under the generic fault mix
 description: >
   Which bugs does DuckDB have? A small server commits transactions on two tables, while another thread
   checkpoints. Nothing here aims at a particular bug. To search, run many seeds with
-  `--seed 1..1000 --time-budget 20m`.
+  `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: durability, tier: server}
 time: {warmup: 0s, limit: 3s}
 system:

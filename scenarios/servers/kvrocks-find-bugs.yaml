@@ -4,7 +4,7 @@ summary: Kvrocks with one replica under the generic fault mix
 description: >
   Which bugs does Apache Kvrocks have? Each seed draws crashes, partitions and disk errors, while
   the primary flushes its memtables and the replica takes full synchronizations. The other Kvrocks
-  scenarios extend this one. To search, run many seeds with `--seed 1..1000 --time-budget 20m`.
+  scenarios extend this one. To search, run many seeds with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {warmup: 0s, limit: 5s, cpuLimit: 5m}  # after a crash, Kvrocks runs addr2line for many CPU seconds
 

@@ -4,7 +4,7 @@ summary: Litestream under the generic fault mix
 description: >
   Which bugs does Litestream have? It replicates the database of an SQLite application to a directory.
   Each restored copy must be consistent, and the last one must equal the source. Nothing here aims at a
-  particular bug. To search, run many seeds with `--seed 1..1000 --time-budget 20m`.
+  particular bug. To search, run many seeds with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {warmup: 0s, limit: 4s}
 system:

@@ -5,7 +5,7 @@ description: >
   Which bugs does OpenLDAP's replication have? Each seed draws crashes, partitions and disk errors, and
   all servers must then have the same entries. PROVIDERS names the servers that accept
   updates, in both groups. The other OpenLDAP scenarios extend this one. To search, run
-  many seeds with `--seed 1..1000 --time-budget 20m`.
+  many seeds with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {warmup: 0s, limit: 5s}
 

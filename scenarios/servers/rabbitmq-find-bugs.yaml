@@ -5,7 +5,7 @@ summary: RabbitMQ under the generic fault mix
 description: >
   Which bugs does RabbitMQ have? Each seed draws faults from the fault model of the recipe. Nothing
   here aims at a particular bug. A run takes about a CPU minute. To search, run many seeds
-  with `--seed 1..1000 --time-budget 1h`.
+  with `--seed 1..1000 --time-budget 1h --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {limit: 45s}
 system:

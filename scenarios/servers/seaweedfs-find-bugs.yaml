@@ -5,7 +5,7 @@ summary: A replicated SeaweedFS volume under the generic fault mix
 description: >
   Which bugs does a SeaweedFS volume with two replicas have? Each seed draws faults and vacuums from the
   fault model of the recipe. Nothing here aims at a particular bug, and many seeds fail. To search, run
-  many seeds with `--seed 1..1000 --time-budget 20m`.
+  many seeds with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {limit: 6s}
 system:

@@ -1,8 +1,8 @@
 # Which bugs does my system have?
 # Each seed draws its own mix of dense faults, operator actions and options.
 # With libraft 0.15 and 0.22 this scenario fails, because that library has several real bugs.
-# Search for longer:
-#   squall run FILE --seed 1..1000000 --time-budget 10m
+# Search every night, each time with new seeds:
+#   squall run FILE --seed "1000000@$(date +%s)000000" --time-budget 3h --min-runs 30 --details
 squall: 2
 name: find-bugs
 summary: Does the store stay correct under dense random faults?

@@ -1,0 +1,68 @@
+#!/bin/bash
+# The guide's line for a nightly search, the groups of a failure, and the advice about known bugs that no run showed.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+scenario store.yaml <<'EOF'
+time: {warmup: 0s, limit: 6s}
+system:
+  model: sqlite-single
+  nodes: 1
+  options: {synchronous: extra}
+  faultModel: {tolerates: [kill, power-loss], timeout: 200ms}
+load: {writes: {rate: 20/s, workload: {recordCount: 10}}}
+faultMix: true
+checks: [always: no-lost-acked-write]
+EOF
+line=$(grep '^squall run FILE --seed' "$root/docs/guides/find-bugs.md")
+expect 0 -- grep -qF "#   $line" "$root/sim/cli/new/find-bugs.yaml"
+line=${line/FILE/store.yaml}
+line=${line/3h/2s}
+line=${line/--min-runs 30/--min-runs 3}
+
+# night SECONDS OPTION...: the job that starts at this time.
+night()
+{
+    eval "${line/'$(date +%s)'/$1}" '"${@:2}"'
+}
+db=out/store/results.sqlite
+expect 0 -- night 1800000000
+first=$(rows $db 'SELECT max(seed) FROM run')
+expect 1 no-lost-acked-write -- night 1800000001 --set system.options.synchronous=off --out next --fail-fast
+expect 0 -- test "$(rows next/results.sqlite "SELECT count(*) FROM run WHERE seed <= '$first'")" = 0
+
+# Unsynced writes survive a kill, so this bug has one group.
+expect_outcome 1 '[.findings[].groups[].after] == ["a power loss"]' -- \
+    squall run store.yaml --seed 1..30 --set system.options.synchronous=off
+
+# This plugin fails after any restart, and also without a fault.
+plugin -o two.so "$root/tests/plugins/two_bugs.c"
+scenario two.yaml <<'EOF'
+time: {warmup: 0s, limit: 4s}
+system:
+  model: ./two.so
+  nodes: 1
+  host: {restart: {delay: 100ms}}
+  faultModel: {tolerates: [kill, power-loss], timeout: 200ms}
+load: {steady: {rate: 10/s}}
+faultMix: true
+seeds: 1..100
+EOF
+both='["a crash or restart", "a power loss"]' # not squall's wording
+restart='.findings[] | select(.signature | contains("in recover"))'
+expect_outcome 1 "[$restart | .groups[].after] == $both" \
+    'all(.findings[]; ([.groups[].runs] | add // 0) == .first_in)' \
+    'finding("common").groups[0].after == "no crash or disk fault"' -- squall run two.yaml # not squall's wording
+seed=$(jq -r ".outcomes[0] | $restart | .groups[1].seed" "$json")
+expect 0 -- test "$(rows out/two/results.sqlite \
+    "SELECT count(*) FROM fault JOIN run USING(run_id) WHERE seed = '$seed' AND action = 'power-loss'")" -gt 0
+expect 1 "replay .*$seed" -- squall run two.yaml --details
+expect_outcome 1 'all(.findings[]; .groups == [])' -- squall run two.yaml --set faultMix=false
+
+# A few seeds of a search say nothing about a bug that they did not show.
+gone='knownDefects=[{signature: gone, reason: x}]'
+expect_outcome 1 '.unmatched_signatures == ["gone"]' -- squall run two.yaml --set "$gone"
+expect 1 '!gone.*knownDefects' -- squall run two.yaml --set "$gone" --details
+expect 1 'gone.*knownDefects' -- squall run two.yaml --set "$gone" --details --seed 1..1000
+
+finish
