@@ -44,7 +44,7 @@ static const char doc[] =
 enum { KEY_RUNS = 256, KEY_EPISODE };
 
 static const struct argp_option options[] = {
-    {"max-runs", KEY_RUNS, "N", 0, "stop after this many runs (default 10000)", 0},
+    {"max-runs", KEY_RUNS, "N", 0, "stop reducing after this many runs (default 10000)", 0},
     {"episode", KEY_EPISODE, "CLASS[#N]", 0,
      "minimize this episode of the estimator 'decompose' (default: the one that the results name)",
      0},

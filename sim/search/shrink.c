@@ -519,7 +519,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     pin_all(shrink);
     unfold_outage(shrink); /* the times of random faults no longer depend on the key */
     drop_faults(shrink, 1);
-    shrink_discard_unsynced(shrink);
+    insist_on(shrink, shrink_discard_unsynced);
     shrink_pause_places(shrink);
     shrink_end(shrink); /* shorter runs speed up the remaining steps */
     report_progress(shrink, options, &last);

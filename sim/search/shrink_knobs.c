@@ -539,8 +539,9 @@ void shrink_discard_unsynced(struct shrink *shrink)
         const char *action =
             tree_edit_text(shrink->tree, arena_printf(arena, "faults[%u].action", i));
         const char *path = arena_printf(arena, "faults[%u].unsynced", i);
+        const char *unsynced = tree_edit_text(shrink->tree, path);
         if (action != NULL && strcmp(action, "power-loss") == 0 &&
-            tree_edit_at(shrink->tree, path) == NULL) {
+            (unsynced == NULL || strcmp(unsynced, "lost") != 0)) {
             const struct yaml_node *tree = tree_edit_put(arena, shrink->tree, path, "lost");
             shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = shrink->seeds});
         }

@@ -208,7 +208,8 @@ def extra_items(build, squall, extra):
     yield script('verdicts/data', 'tests/verdicts/verdicts.py', squall, '100001..100024', source='')
     yield script('collapses/sample', 'tests/verdicts/collapses.py', squall, SAMPLED_COLLAPSES)
     yield script('collapses/all', 'tests/verdicts/collapses.py', squall, '1..300', source='')
-    yield script('shrunk', 'tests/bugs/shrunk.py', squall, targets=('all', 'planted'))
+    for kind in ('model', 'plugin', 'program'):
+        yield script(f'shrunk/{kind}s', 'tests/bugs/shrunk.py', squall, f'{kind}/*', targets=('all', 'planted'))
     yield script('printed-commands', 'tests/verdicts/printed_commands.py', squall, '1..30')
     yield script('verdicts/objectives', 'tests/theory/objectives.py', squall)
     yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')

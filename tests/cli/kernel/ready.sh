@@ -80,9 +80,9 @@ expect 1 ' 7\.0[0-9]*s' '^ *(0\.0+|-0\.0[0-9]*) +n1 +accepting' '^ *1\.5s +fault
 expect 0 '\(boot 2\)' '! 7\.0[0-9]*s' -- squall trace kill.yaml --allow-processes --seed 1
 expect 0 'action: kill' 'port: 6379' '!name: nap' -- \
     squall shrink kill.yaml --allow-processes --seed 1 -j1 --max-runs 12 # not squall's wording
-# A search that is cut short still removes a fault without an effect, such as a slow disk while its node is down.
+# A search that is cut short does not require a fault without an effect, such as a slow disk while its node is down.
 printf '  - {name: idle, kind: IOChaos, action: latency, delay: 1ms, at: 1520ms, duration: 10ms}\n' | cat kill.yaml - >idle.yaml
-expect 0 'name: nap' '!name: idle' -- squall shrink idle.yaml --allow-processes --seed 1 -j1 --max-runs 1 # not squall's wording
+expect 0 'faults: \[nap, crash\]' -- squall shrink idle.yaml --allow-processes --seed 1 -j1 --max-runs 1 # not squall's wording
 
 # Setting the time back to 0 is invisible to programs. Messages, retransmissions, syncs and timers are pending then.
 cat >busy.py <<'END'
