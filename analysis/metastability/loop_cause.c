@@ -296,8 +296,9 @@ void loop_cause_add(const struct run_spec *spec, bool has_retry_storm, struct ru
          i < result->arms.count && result->gauges.count < RESULT_GAUGES_MAX; i++) {
         add_gauge(&loop, shown, vec_at(&result->arms, i), result);
     }
-    if (has_retry_storm && loop.replica == NULL &&
-        loop_rule_rate(shown) >= UINT64_C(1000) * ROUNDS_PER_S_MAX) {
+    const bool has_rounds = shown->subject.kind != WORK_LINE &&
+                            loop_rule_rate(shown) < UINT64_C(1000) * ROUNDS_PER_S_MAX;
+    if (has_retry_storm && loop.replica == NULL && !has_rounds) {
         return; /* this work follows from the retries, which the answer names */
     }
     const struct work_subject *subject = &shown->subject;

@@ -6,10 +6,11 @@ description: >
   How many replicas keep the downtime below an hour per year? Three do, because a failover takes about a second.
 labels: {class: availability}
 time: {warmup: 3s, limit: 5s}
-system: {options: {compare: null}}
+system: {options: {compare: null}}  # REPLACE: remove this line for a plugin
 load: {users: {rate: 4/s}}
 faults: []
-availability: {mttf: 90d, mttr: 4h}  # REPLACE: how often a machine fails, and how long its repair takes
+# REPLACE: how often a machine fails, and how long its repair takes
+availability: {mttf: 90d, mttr: 4h, estimator: decompose}
 sweep: {system.nodes: [1, 3, 5]}
 seeds: 1
 # tests/scenarios/servers.sh replays only leader-lost:3-2 with system.nodes=3, and expects an outage of 0.2 to 5 s.

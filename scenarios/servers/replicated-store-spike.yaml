@@ -11,7 +11,7 @@ system:
     # REPLACE: the CPU time of a request, which `squall calibrate` measures. The example is made slow, to keep the
     # test cheap. It can serve at most 12 requests per second.
     cpuPerRequest: 80ms
-    compare: null
+    compare: null  # REPLACE: remove both options for a plugin
 load:
   users:
     rate: 6/s  # REPLACE: your usual load. This is half of the example's capacity.

@@ -174,7 +174,8 @@ static const struct schema_key retry_keys[] = {
      .min = 1,
      .max = 1000000,
      .description = "Maximum attempts per operation, including the first attempt and attempts that "
-                    "follow a redirect",
+                    "follow a redirect. The client still follows a redirect in the response to the "
+                    "last attempt, as far as 'redirects' allows",
      .example = "3"},
     {.name = "backoff",
      .type = SCHEMA_CHOICE,
