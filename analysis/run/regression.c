@@ -58,9 +58,9 @@ static void observe_load(const struct spec_load *load, const struct request_flow
         const bool is_read = load->requests == NULL && i == SQ_KV_READ - 1;
         const int64_t margin_ns = margin_ns_of(flow, (struct flow_filter){FLOW_PART, i}, fault_ns);
         if (!is_read && margin_ns >= 0) {
-            char name[PART_NAME_SIZE];
-            part_request_name(load, i, name);
-            result_add_metric(result, metric_of(REGRESSION_METRIC_SERVED, name, metric),
+            char request[PART_NAME_SIZE];
+            part_request_name(load, i, request);
+            result_add_metric(result, metric_of(REGRESSION_METRIC_SERVED, request, metric),
                               (double)margin_ns);
         }
     }

@@ -183,7 +183,8 @@ void result_remove_metric(struct run_result *result, const char *name)
 
 void result_add_metric(struct run_result *result, const char *name, double value)
 {
-    if (isnan(value) || result->metrics.count == RESULT_METRICS_MAX || result_find_metric(result, name) != NULL) {
+    if (isnan(value) || result->metrics.count == RESULT_METRICS_MAX ||
+        result_find_metric(result, name) != NULL) {
         return;
     }
     struct result_metric *metric = vec_push(&result->metrics);

@@ -11,7 +11,7 @@
  *   - A group with `model` is complete. It replaces the base's group, or follows the base's groups.
  *   - `NAME: null` removes the group.
  *
- * If the base has one server beside its client programs, `system.nodes` and `system.options` mean
+ * If the base has one server and its client programs, `system.nodes` and `system.options` mean
  * that group's. A scenario then still fits after its base has got a client program. */
 #ifndef SQUALL_INPUT_BASE_GROUPS_H
 #define SQUALL_INPUT_BASE_GROUPS_H

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #define KINDS_MAX 256 /* of one node; further kinds are ignored */
-#define SLOTS     (2 * KINDS_MAX)
+#define SLOTS     (UINT64_C(2) * KINDS_MAX)
 #define REPEAT_NS (100 * NS_PER_MS) /* a burst of lines is one occurrence */
 
 struct line_kind {
@@ -116,7 +116,7 @@ uint32_t new_lines_find(const struct world *world, struct new_lines_question que
             }
         }
     }
-    /* Beside an error, other lines only distract. */
+    /* Next to an error, other lines only distract. */
     while (count > 1 && recurring_is_error(found[0].line->text) &&
            !recurring_is_error(found[count - 1].line->text)) {
         count--;

@@ -77,7 +77,7 @@ static bool is_written(const struct vec *operations, const struct sq_operation *
     return false;
 }
 
-/* A value that nobody wrote is often the remains of a write that a fault has interrupted. */
+/* A value that no client wrote is often the remains of a write that a fault has interrupted. */
 static void add_interrupted_writes(struct focus *focus, const struct vec *operations,
                                    const struct sq_operation *read)
 {

@@ -36,9 +36,9 @@ row 1 "s/^main()/if sys.argv[1] != 'n1' and not os.path.exists('log'):\n    sock
 row - 's/respond(client, 307, .*/respond(client, 421)/; s/respond(client, 503)/respond(client, 421)/' 's/notLeader: 503/notLeader: 421/'
 # JSON, and errors in the body
 row 1 "s/self.data.get(key, ''))/json.dumps({'data': {key: self.data.get(key)}}))/" '/operation: read/s|notLeader|valueField: "data./kv/{key}", &|'
-row 1 "s/200 if key in self.data else 404, self.data.get(key, ''))/200, self.data.get(key, 'Error: no such key'))/
+row 1 "s/200 if key in self.data else 404, self.data.get(key, ''))/200, self.data.get(key, 'Error: absent'))/
     s/respond(self.waiting.popitem()\[1\], 504)/respond(self.waiting.popitem()[1], 200, 'Error: deposed')/" \
-    '/operation: read/s|notLeader|missing: no such key, &|; /operation: /s|notLeader|failed: Error, &|'
+    '/operation: read/s|notLeader|missing: absent, &|; /operation: /s|notLeader|failed: Error, &|'
 # Stale reads
 row 1 "s/^        elif self.role == 'leader':/        elif method == 'GET':\n            respond(client, 200, self.data.get(path, ''))\n&/" \
     '/operation: read/s|notLeader|weight: 0, &|; s/recordCount/readBack: 0, &/; s|rate: 10/s|&\n    duration: 18s|; /consistency: linearizable/d'

@@ -48,7 +48,8 @@ load:
 checks: [always: no-lost-acked-write]
 seeds: 1
 END
-expect 1 'n1 [^"]*"vote denied in term' '!"error: the cache' '!"done"' -- run --set system.options.environment.STUCK=1 \
+expect 0 'error: the cache' -- squall replay s.yaml --allow-processes --program-log
+expect 1 'n1 [^"]*"vote denied in term' '!error: the cache' -- run --set system.options.environment.STUCK=1 \
     --set 'faults=[{name: crash, kind: NodeChaos, action: kill, at: 2s, duration: 100ms}]' \
     --set 'checks=[{eventually: {predicate: goodput >= 0.9 * baseline, within: 2s}}]'
 
@@ -57,12 +58,12 @@ reply()
 {
     run --restart --set "system.options.environment.REPLY=\"$1\"" "${@:2}"
 }
-no_value="values.get(key, b'Error: no such key') if time.time() % 1 < 0.8 or method == b'PUT' else b'Error: busy'"
-expect_outcome 1 'signatures | any(startswith("process.replies"))' -- reply "$no_value" --set 'load.users.requests[1].missing=no such key'
-expect_outcome 0 '.cells[0].ok | between(90; 118)' -- reply "$no_value" --set 'load.users.requests[1].missing=no such key' \
+no_value="values.get(key, b'Error: absent') if time.time() % 1 < 0.8 or method == b'PUT' else b'Error: busy'"
+expect_outcome 1 'signatures | any(startswith("process.replies"))' -- reply "$no_value" --set 'load.users.requests[1].missing=absent'
+expect_outcome 0 '.cells[0].ok | between(90; 118)' -- reply "$no_value" --set 'load.users.requests[1].missing=absent' \
     --set 'load.users.requests[1].failed=Error'
 # A body that is named as missing is a lost write once the key has been written.
-expect_outcome 1 'signatures == ["no-lost-acked-write"]' -- reply "b'no such key'" --set 'load.users.requests[1].missing=no such key'
+expect_outcome 1 'signatures == ["no-lost-acked-write"]' -- reply "b'absent'" --set 'load.users.requests[1].missing=absent'
 expect 2 @invalid-value -- run --set 'load.users.requests[1].missing="0"'
 expect 2 @missing-prerequisite -- run --set 'load.users.requests[0].missing=gone'
 expect 1 -- reply "b'9999' + values.get(key, b'')"

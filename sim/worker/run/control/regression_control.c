@@ -2,7 +2,7 @@
  *
  * A shrunk run may have too few requests to tell a fixed system from a dead one. So a regression
  * test (sim/spec/regression.h) is repeated with a light, steady load. At the time limit all faults
- * end, and the run goes on until the system has shown that it is alive. */
+ * end, and the run continues until the system has shown that it is alive. */
 #include "sim/worker/run/control/controls.h"
 
 #include "sim/base/order.h"
