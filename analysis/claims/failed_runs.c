@@ -5,6 +5,7 @@
 #include "analysis/figures/replay_commands.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/site.h"
 
 #include <limits.h>
 #include <math.h>
@@ -24,20 +25,42 @@ static const char *drawn_text(struct judging *judging, const struct run_spec *sp
     return text_finish(&text, &judging->outcome->arena);
 }
 
+/* The crash of `crashAt: every-site` in this run, or "". */
+static const char *site_text(struct judging *judging, uint32_t cell, long long run)
+{
+    const char *text = "";
+    struct query_rows row = query_select(
+        judging->query, cell,
+        "SELECT name FROM metric WHERE run_id=%lld AND name GLOB '" SITE_METRIC_PREFIX "*'", run);
+    while (query_next(&row)) {
+        text = arena_printf(&judging->outcome->arena, "a crash just %s",
+                            row.values[0].text + strlen(SITE_METRIC_PREFIX));
+    }
+    return text;
+}
+
 const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
 {
     const struct asked_cell *asked = &judging->asked->cells[cell];
+    const long long run = results_run_id(judging->query->results, asked->id, seed);
+    const char *site = asked->spec->has_one_history ? site_text(judging, cell, run) : "";
+    if (site[0] != '\0' && asked->spec->mix == NULL) {
+        return site;
+    }
     const char *injected = "";
     struct query_rows row =
         query_select(judging->query, cell,
                      "SELECT coalesce(group_concat(name, ', '), 'no fault') FROM "
                      "(SELECT name FROM fault WHERE run_id=%lld GROUP "
                      "BY name ORDER BY min(ord))",
-                     (long long)results_run_id(judging->query->results, asked->id, seed));
+                     run);
     while (query_next(&row)) {
         injected = query_text(judging->query, row.values[0].text);
     }
-    return drawn_text(judging, asked->spec, seed, injected);
+    const char *drawn = drawn_text(judging, asked->spec, seed, injected);
+    return site[0] == '\0'
+               ? drawn
+               : arena_printf(&judging->outcome->arena, "%s. It also had %s", drawn, site);
 }
 
 /* The mix's final reset is in no seed's draw, but is the likely cause of a failure soon after it.

@@ -165,7 +165,7 @@ static bool may_be_measured(const struct spec_fault *fault, const struct timing 
            fault->from_ns < timing->until_ns;
 }
 
-/* Only a seed without an injection shows that `crashAt: every-step` has run out of steps. */
+/* Only a seed without an injection shows that `crashAt` has run out of steps or disk sites. */
 static bool has_steps_left(struct judging *judging, const struct part *part,
                            const struct run_spec *spec)
 {
@@ -192,8 +192,11 @@ void observe_fault(struct testing *testing, struct part *part, const struct run_
     if (part->state == PART_CLEARED && has_steps_left(testing->judging, part, spec)) {
         part->state = PART_UNTESTED;
         part->claim = NULL;
-        part->gap = arena_printf(testing->arena, "the fault '%s' may have steps left", part->name);
-        part->remedy = "run more seeds than there are steps";
+        const char *places =
+            spec->faults[part->index].when.kind == SPEC_EVENT_IO ? "disk sites" : "steps";
+        part->gap =
+            arena_printf(testing->arena, "the fault '%s' may have %s left", part->name, places);
+        part->remedy = arena_printf(testing->arena, "run more seeds than there are %s", places);
     }
     if (part->state != PART_CLEARED || is_checked_after(testing, part, spec, spec->limit_ns)) {
         return;

@@ -13,6 +13,7 @@
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/node_names.h"
+#include "sim/spec/site.h"
 #include "sim/spec/step.h"
 #include "sim/spec/verdict.h"
 
@@ -340,6 +341,33 @@ static long long count_steps(struct judging *judging, int hits)
     return count;
 }
 
+static void describe_sites(struct testing *testing)
+{
+    struct judging *judging = testing->judging;
+    long long hit = 0;
+    long long all = 0;
+    bool is_all_known = true;
+    struct query_rows row = query_select(
+        judging->query, OUTCOME_WHOLE,
+        "SELECT r.cell_id, sum(m.name<>'" SITE_METRIC_COUNT "'), "
+        "CAST(max(iif(m.name='" SITE_METRIC_COUNT "', m.value, 0)) AS INTEGER) FROM run r "
+        "CROSS JOIN metric m ON m.run_id=r.run_id AND m.name GLOB 'site*' AND "
+        "(m.name='" SITE_METRIC_COUNT "' OR m.name GLOB '" SITE_METRIC_PREFIX "*') GROUP BY 1");
+    while (query_next(&row)) {
+        hit += row.values[1].integer;
+        all += row.values[2].integer;
+        is_all_known = is_all_known && row.values[2].integer > 0;
+    }
+    if (hit + all > 0) {
+        judging_observation(
+            judging, "sites",
+            is_all_known
+                ? arena_printf(testing->arena, "crashed at %lld of %lld disk sites", hit, all)
+                : arena_printf(testing->arena, "crashed at %lld disk site%s, and more may remain",
+                               hit, plural(hit)));
+    }
+}
+
 static void describe_steps(struct testing *testing)
 {
     struct judging *judging = testing->judging;
@@ -481,6 +509,7 @@ void testing_describe(struct testing *testing)
     describe_faults(testing);
     testing_describe_replicas(testing);
     describe_steps(testing);
+    describe_sites(testing);
     describe_recovery(testing);
     describe_checks(testing);
     describe_thresholds(testing);

@@ -269,7 +269,7 @@ const char *aim_count_injection(struct fault_process *process)
         set->busy_stops += is_busy;
     }
     if (visit == NULL) {
-        return NULL;
+        return process->io_sites.chosen;
     }
     visit->step.kind->hits[steps_number(set->steps, visit->step) % STEPS_PER_KIND]++;
     const char *step = steps_describe(world, visit->step, world->nodes[visit->node].env.name);

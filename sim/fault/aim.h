@@ -31,7 +31,7 @@ void aim_on_visit(struct fault_set *set, const struct step_visit *visit);
 bool aim_is_due(const struct fault_set *set, sq_node node);
 /* The time that `outlastExpiry` adds to the injection that is about to begin, or 0. */
 int64_t aim_added_ns(const struct fault_process *process);
-/* Counts an injection that is about to begin. Returns the description of its step, or NULL. */
+/* Counts an injection that is about to begin. Describes its step or disk site, or is NULL. */
 const char *aim_count_injection(struct fault_process *process);
 /* Reports the metrics of sim/spec/step.h, for the groups that a fault can stop or aim at. */
 void aim_export(const struct fault_set *set,

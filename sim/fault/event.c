@@ -80,6 +80,17 @@ static void trigger(struct fault_process *process, enum spec_event_kind kind)
     }
 }
 
+/* Some faults count only a sample of the disk calls, or only the first call at each site. */
+static bool takes(struct fault_process *process, const struct node *node, struct fault_event event)
+{
+    const struct spec_event *when = &process->fault->when;
+    const char *path = event.name != NULL ? event.name : "";
+    if (when->is_every_step) {
+        return io_sites_is_new(process, node, path, event.what);
+    }
+    return when->mean_wait_ns == 0 || io_kinds_takes(process, path, event.what);
+}
+
 static void hear(struct fault_process *process, const struct node *node, struct fault_event event)
 {
     const struct spec_event *when = &process->fault->when;
@@ -91,8 +102,7 @@ static void hear(struct fault_process *process, const struct node *node, struct 
         return;
     }
     if (when->kind == event.kind && is_selected(when, event) && fault_is_waiting(process, node) &&
-        (when->mean_wait_ns == 0 ||
-         io_kinds_takes(process, event.name != NULL ? event.name : "", event.what))) {
+        takes(process, node, event)) {
         fault_count_event(process, node);
     }
 }

@@ -17,8 +17,8 @@ struct io_file {
     uint64_t occurrences[CALLS][CALLS]; /* by the previous call and the call */
 };
 
-/* A word with a digit, or of hexadecimal digits alone, is a number. The result is never 0. */
-static uint64_t kind_of(const char *path)
+/* A word with a digit, or of hexadecimal digits alone, is a number. */
+uint64_t io_kinds_of_file(const char *path)
 {
     uint64_t kind = 0;
     while (*path != '\0') {
@@ -51,7 +51,7 @@ bool io_kinds_takes(struct fault_process *process, const char *path, enum spec_i
 {
     struct world *world = process->set->world;
     struct io_kinds *kinds = &process->io_kinds;
-    const uint64_t kind = kind_of(path);
+    const uint64_t kind = io_kinds_of_file(path);
     struct io_file *file = find_file(kinds, kind, &world->arena);
     const uint64_t occurrences = ++file->occurrences[file->last][call];
     file->last = call;
@@ -69,5 +69,5 @@ bool io_kinds_takes(struct fault_process *process, const char *path, enum spec_i
 
 bool io_kinds_has_file(const struct io_kinds *kinds, const char *path)
 {
-    return kinds->taken_file == 0 || kinds->taken_file == kind_of(path);
+    return kinds->taken_file == 0 || kinds->taken_file == io_kinds_of_file(path);
 }

@@ -22,6 +22,8 @@ struct io_kinds {
     uint64_t taken_file; /* the kind of file of the last call that counted; 0: none */
 };
 
+/* The same for paths that differ only in numbers, and never 0. */
+uint64_t io_kinds_of_file(const char *path);
 /* Decides at random whether this call counts as an event of the fault. */
 bool io_kinds_takes(struct fault_process *process, const char *path, enum spec_io_call call);
 /* True if the file is of the kind that triggered the fault, or if none did. */

@@ -39,7 +39,7 @@ LAYERS = {
              'sim/spec/cpu_quota.h', 'sim/spec/pod.h', 'sim/spec/controller.h', 'sim/spec/program_pod.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h', 'sim/spec/service.h',
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
-             'sim/spec/check_kind.h', 'sim/spec/cpu_cost.h', 'sim/spec/group_title.h',
+             'sim/spec/check_kind.h', 'sim/spec/cpu_cost.h', 'sim/spec/group_title.h', 'sim/spec/site.h',
              'sim/spec/replicas.h', 'sim/spec/replica_report.h', 'sim/spec/work_log.h', 'sim/spec/operations.h',
              'sim/spec/cause_note.h', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
     'sim/run.': ['sim/spec/outage_test.h',

@@ -313,7 +313,8 @@ void build_crash(struct build *build, struct view view, struct spec_fault *fault
 {
     static const char *const others[] = {"at", "every", "when", "swarm", "unsynced"};
     const char *word = view_text(view, "crashAt");
-    const bool is_every_step = strcmp(word, "every-step") == 0;
+    const bool is_every_site = strcmp(word, "every-site") == 0;
+    const bool is_every_step = is_every_site || strcmp(word, "every-step") == 0;
     fault->is_every_io = !is_every_step;
     fault->is_every_state = strcmp(word, "every-state") == 0;
     fault->survival = fault->is_every_state ? SPEC_SURVIVAL_CHOSEN : fault->survival;
@@ -329,15 +330,27 @@ void build_crash(struct build *build, struct view view, struct spec_fault *fault
                        "'crashAt' cannot be '%s' for the action '%s': write 'action: power-loss'",
                        word, view_text(view, "action"));
     }
+    if (is_every_site && fault->action != SPEC_ACTION_POWER_LOSS &&
+        fault->action != SPEC_ACTION_KILL && view_has(view, "action")) {
+        build_complain(build, view, "crashAt", MISTAKE_INAPPLICABLE_KEY,
+                       "'crashAt: every-site' needs the action 'kill' or 'power-loss'");
+    }
     if (build->spec->has_one_history && build->spec->filesystem_count > 1) {
         build_complain(build, view, "crashAt", MISTAKE_CONFLICTING_KEYS,
                        "with '%s', all seeds share one file system: replace "
                        "'disk.varyFilesystem' with a sweep of 'disk.default.filesystem'",
                        word);
     }
-    fault->when = (struct spec_event){.kind = is_every_step ? SPEC_EVENT_MESSAGE : SPEC_EVENT_IO,
+    const bool is_at_messages = is_every_step && !is_every_site;
+    fault->when = (struct spec_event){.kind = is_at_messages ? SPEC_EVENT_MESSAGE : SPEC_EVENT_IO,
                                       .name = "*",
                                       .count = 1,
                                       .selector = fault->selector,
                                       .is_every_step = is_every_step};
+    if (is_every_site && !view_has(view, "unsynced")) { /* all seeds would draw the same */
+        fault->survival = SPEC_SURVIVAL_NOTHING;
+    }
+    if (is_every_site && fault->mode == SPEC_MODE_ONE && fault->selector.as == NULL) {
+        fault->selector.as = SPEC_AS_EVENT; /* the node that is at the site */
+    }
 }

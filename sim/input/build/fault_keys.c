@@ -161,7 +161,7 @@ static const struct schema_key fault_keys[] = {
      .example = "{event: leader, after: 50ms}"},
     {.name = "crashAt",
      .type = SCHEMA_CHOICE,
-     .choices = "every-io|every-state|every-step",
+     .choices = "every-io|every-state|every-step|every-site",
      .description =
          "Systematic crash testing (action power-loss). Each run cuts the power once, right after "
          "a chosen I/O operation (the crash point). Successive seeds move the crash point through "
@@ -176,7 +176,11 @@ static const struct schema_key fault_keys[] = {
          "that every disk state was tested, add seeds until the last run has no power loss.\n      "
          "With 'every-step', all seeds also repeat seed 1, and each injects the fault at a "
          "different step of a real program: just before or after it sends or receives one kind of "
-         "message. This value also works with the actions kill, pause and reset",
+         "message. This value also works with the actions kill, pause and reset.\n      "
+         "With 'every-site', all seeds also repeat seed 1, and each crashes a node at a different "
+         "disk site: the first time that one kind of call on one kind of file follows another. A "
+         "power loss then discards the unsynced data by default. This value also works with the "
+         "action kill",
      .example = "every-io"},
     {.name = "unsynced",
      .type = SCHEMA_CHOICE,

@@ -10,6 +10,7 @@
 #include "sim/core/world.h"
 #include "sim/fault/aim.h"
 #include "sim/fault/commands.h"
+#include "sim/fault/io_sites.h"
 #include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/services.h"
@@ -130,6 +131,7 @@ void observations_export(struct world *world, struct run_result *result)
         observe_load(&world->spec->loads[i], flows_at(&world->flows, i), result);
     }
     aim_export(world->faults, add_count, result);
+    io_sites_export(world->faults, add_count, result);
     commands_export(world->faults, add_count, result);
     if (world->services != NULL) {
         services_observe(world, &observer);

@@ -1,0 +1,53 @@
+#!/bin/bash
+# `crashAt: every-site`, with a program whose disk calls are known.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+# Only the second node writes. Its sites from 1 s on are: the first write to the log; the fsync after a write; the write
+# after an fsync; the creation of a snapshot, its write, its fsync and its rename; and the write to the log after that.
+# With a bug, it renames before the fsync, and a crash in between leaves a short snapshot.
+cat >store.py <<'EOF'
+import os, sys, time
+if os.path.exists('snapshot') and open('snapshot').read() != 'whole':
+    sys.exit('the snapshot is short')
+log = os.open('log', os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+time.sleep(1)
+for i in range(1, 100 if sys.argv[1] == 'n2' else 0):
+    os.write(log, b'x')
+    os.fsync(log)
+    time.sleep(0.005)
+    if i % 40 == 0:
+        file = os.open(f'new-{i}', os.O_WRONLY | os.O_CREAT)
+        if 'BUG' in os.environ:
+            os.rename(f'new-{i}', 'snapshot')
+        os.write(file, b'whole')
+        os.fsync(file)
+        if 'BUG' not in os.environ:
+            os.rename(f'new-{i}', 'snapshot')
+time.sleep(1000)
+EOF
+scenario s.yaml <<'EOF'
+time: {warmup: 0s, limit: 4s}
+system: {model: process, nodes: 2, options: {protocol: none, command: [python3, -S, ./store.py, '${{name}}']}}
+faults: [{name: crash, kind: NodeChaos, action: power-loss, crashAt: every-site, between: [500ms, 3s], duration: 50ms}]
+seeds: 1..10
+EOF
+run()
+{
+    squall run s.yaml --allow-processes --recheck 0% "$@"
+}
+counts='[.. | objects | select(.topic? == "sites") | .text][0] | [scan("[0-9]+")]'
+expect_outcome 0 '.faults[0].changed == 8' "$counts == [\"8\", \"8\"]" -- run
+expect 0 -- test "$(rows out/s/results.sqlite 'SELECT group_concat(DISTINCT target) FROM fault')" = n2
+expect_outcome 3 'claim("untested-fault: crash").status == 3' "$counts == [\"5\"]" -- run --seed 1..5 --out few
+
+bug=(--set system.options.environment.BUG=1 --set faults.crash.action=kill)
+expect_outcome 1 '.failing == 1' ".findings[0].struck | test(\"n2 .* rename 'new-40'.* create 'new-40'\")" -- run "${bug[@]}"
+expect 1 "n2 .* rename 'new-40'" -- squall replay s.yaml --allow-processes --seed 5 "${bug[@]}"
+expect 0 -- squall shrink s.yaml --allow-processes --seed 5 "${bug[@]}" --max-runs 5 -o small.yaml
+expect 1 -- squall run small.yaml --allow-processes
+
+expect 2 @inapplicable-key -- run --set faults.crash.action=pause
+expect 3 -- run --set 'faults.crash.between=[2500ms, 3s]'
+
+finish
