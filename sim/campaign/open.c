@@ -230,17 +230,22 @@ static bool may_configure_sqlite(const struct sq_model *model)
     return models_builtin[i] == NULL && model->prepare != NULL;
 }
 
-static void check_statement(const struct run_spec *spec, const struct spec_sql *sql,
-                            struct diag *diag)
+void open_prepare_sqlite(const struct run_spec *spec)
 {
-    struct err err = {0};
     bool is_set_up = false;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         is_set_up = is_set_up || may_configure_sqlite(spec->groups[i].model);
     }
     if (!is_set_up) {
-        model_sqlite_single.prepare(); /* before SQLite is used: other scenarios may need it */
+        model_sqlite_single.prepare();
     }
+}
+
+static void check_statement(const struct run_spec *spec, const struct spec_sql *sql,
+                            struct diag *diag)
+{
+    struct err err = {0};
+    open_prepare_sqlite(spec);
     if (!statement_check(sql->statement, &err)) {
         diag_error(diag, sql->place, 1, MISTAKE_INVALID_SQL, "%s", err.text);
     }

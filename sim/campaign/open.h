@@ -31,6 +31,9 @@ int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
 /* For a scenario that squall wrote itself, with paths from the working directory. It prints
  * nothing. False: `diag` says why. */
 bool open_plan_silently(struct opened *opened, const char *yaml, struct diag *diag);
+/* Configures SQLite, unless a plugin of the scenario may have done that. It must precede SQLite's
+ * first use, because the built-in models cannot configure it later. */
+void open_prepare_sqlite(const struct run_spec *spec);
 void close_plan(struct opened *opened);
 
 /* The path PREFIX/share/squall/`what` of `make install`, whether it exists or not. */

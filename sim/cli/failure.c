@@ -569,10 +569,8 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
     struct choice choice = {
         .seed = asked->seed, .label = asked->label, .refuses_bundles = asked->refuses_bundles};
     *failure = (struct failure){0};
-    /* It configures SQLite before its first use. The plugin of a scenario file may do that itself.
-     */
     if (are_results(asked->scenario) || is_bundle(asked->scenario)) {
-        model_sqlite_single.prepare();
+        model_sqlite_single.prepare(); /* these need SQLite before their scenario is known */
     }
     arena_init(&choice.arena);
     int status = EXIT_HELD;
@@ -595,6 +593,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         has_seed = asked->has_seed;
     }
     if (status == EXIT_HELD) {
+        open_prepare_sqlite(&failure->opened.plan.cells[0].spec);
         status = has_seed ? EXIT_HELD : choose_seed(failure, asked, &choice);
         failure->seed = choice.seed;
         if (status == EXIT_HELD && choice.threshold != NULL && choice.threshold[0] != '\0') {
