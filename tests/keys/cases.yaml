@@ -512,7 +512,7 @@ contexts:
     values: [[rate=50]]
   - {keys: "regression*", with: {regression: {}}}
   - {keys: regression.within, with: {regression: {}}, values: [1ns]}
-  - {keys: regression.faults, with: {regression: {}}, values: [[gone]]}
+  - {keys: "regression.{faults,loads,served}", with: {regression: {}}, values: [[gone]]}
   - {keys: "knownDefects*", with: {knownDefects: [{check: recovers, library: "1", reason: slow}]}}
   - keys: "knownDefects[].{signature,consequences}"
     with:
@@ -1049,6 +1049,9 @@ exceptions:
   - keys: "load.*.requests* load.*.login* load.*.reaches client.retry.retryOnStatus"
     kinds: anywhere
     reason: They need an HTTP server, which tests/cli/engine/http.sh and http_records.sh have.
+  - keys: client.retry.writes
+    kinds: anywhere
+    reason: It needs an overloaded HTTP server, which the scenario replicated-store-spike has.
   - keys: "dns.names[].follow"
     kinds: programs
     reason: The test program reports no role in this kind of campaign.

@@ -166,7 +166,8 @@ def false_warnings(lab: Lab, cases: list[Case]) -> list[str]:
                if case.verdict == 'reported' and case.detail.startswith('no-effect:')}
     lab.run([trial for case in samples.values() for trial in case.trials])
     return [f'{case.key.path} in {case.kind}: the results change, but squall warns: {case.detail}'
-            for case in samples.values() if case.trials[0].result != case.trials[1].result]
+            for case in samples.values() if case.trials[0].result != case.trials[1].result
+            and case.trials[0].has_idle_cost == case.trials[1].has_idle_cost]  # that report agrees with the warning
 
 
 def unexplained(keys: list[Key], cases: list[Case], is_whole: bool) -> list[str]:

@@ -30,6 +30,7 @@ class Trial:
     errors: set[str] = field(default_factory=set)
     warnings: set[str] = field(default_factory=set)
     result: str | None = None  # a hash of everything that the campaign found; None: it was not run
+    has_idle_cost: bool = False  # the campaign itself reports a CPU cost without an effect
 
 
 class Lab:
@@ -80,6 +81,7 @@ class Lab:
                 trial.errors.add('refused by squall run')
                 continue
             claims = [[claim[member] for member in CLAIM_MEMBERS] for claim in outcome['claims']]
+            trial.has_idle_cost = any(claim['name'].startswith('no-cpu-cost') for claim in outcome['claims'])
             rows = self.rows(self.directory / 'out' / outcome['scenario'] / 'results.sqlite')
             trial.result = hashlib.sha256(repr((claims, rows)).encode()).hexdigest()
         shutil.rmtree(self.directory / 'out', ignore_errors=True)

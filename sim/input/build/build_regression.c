@@ -50,6 +50,10 @@ void build_regression(struct build *build)
     if (!view_has(build->root, "regression")) {
         return;
     }
+    if (build->spec->fleet.is_asked) {
+        build_complain(build, build->root, "regression", MISTAKE_CONFLICTING_KEYS,
+                       "an availability estimate cannot be a regression test: remove 'regression'");
+    }
     const struct view view = view_at(build->root, "regression");
     build->spec->regression = (struct spec_regression){
         .is_asked = true,

@@ -15,6 +15,7 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/pod.h"
 #include "sim/spec/boot.h"
+#include "sim/spec/client_group.h"
 #include "sim/spec/fault_ports.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/readiness.h"
@@ -287,6 +288,15 @@ static const char *why_unneeded(struct lint *lint, const char *owner,
     return NULL;
 }
 
+static bool has_unrepeatable_writes(const struct run_spec *spec)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->group_count && !is_found; i++) {
+        is_found = spec_applies_repeats(spec, &spec->groups[i]);
+    }
+    return is_found;
+}
+
 static bool has_coin(const struct run_spec *spec)
 {
     bool has_any = false;
@@ -354,6 +364,8 @@ static void apply_context(struct lint *lint, struct position *at)
         at->name = at->path;
     } else if (text_glob("*.cpu.perOperation", at->path) && spec_runs_only_programs(spec)) {
         at->why = ": only built-in models and plugins are charged for operations";
+    } else if (text_glob("*.retry.writes", at->path) && !has_unrepeatable_writes(spec)) {
+        at->why = ": the clients of this system retry every write anyway";
     } else if (strcmp(at->path, "seedsPerBoot") == 0 && !spec_can_share_boots(spec)) {
         at->why = arena_printf(&lint->arena, ": %s", spec_boot_obstacle(spec));
     } else if (strcmp(at->path, "outages.fullSeed") == 0 && !spec_has_programs(spec)) {

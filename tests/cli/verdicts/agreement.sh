@@ -83,7 +83,13 @@ control size '.failures[0].reason == "estimated-memory"' unpinged-watchdog.yaml 
 control watchdog '.claims[.answer.claim].topic == "unpinged-watchdog"' unpinged-watchdog.yaml --set time.limit=160s \
     --set "system.options.command=[sh, -c, 'exec 3>/dev/watchdog; for i in \$(seq 16); do sleep 5; echo >&3; done; exec sleep 999']" \
     --set faults.f.at=82s --set faults.f.duration=62s
-control regression '.claims[.answer.claim].topic == "untested-regression"' unsynced-data-survived.yaml --set 'regression={within: 1ns}'
+scenario regression.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system: {model: quorum, nodes: 3}
+load: {users: {rate: 10/s}}
+regression: {within: 1ns}
+END
+control regression '.claims[.answer.claim].topic == "untested-regression"' regression.yaml
 control power '.status == 0 and (fault("outage") | is({unsynced: 1, discarded: 0}))' unsynced-data-survived.yaml
 rows=$(${CC:-cc} -E -P -xc '-DCONTROL(name, effect)=name' "$root/sim/worker/run/control/controls.def" | xargs)
 holds "each of the controls ($rows) needs a case" [ "$rows" = "${controls[*]}" ]
