@@ -334,9 +334,9 @@ const char *log_uncaught_line(const struct process *process)
         return NULL;
     }
     const char *uncaught = uncaught_line_of(&log->uncaught, &log->fatal, now);
-    return uncaught != NULL || log_fatal_line(process) != NULL
-               ? uncaught
-               : closing_lines_explain(&log->kept, now);
+    const bool is_explained =
+        uncaught != NULL || log_fatal_line(process) != NULL || log_fatal_report(process) != NULL;
+    return is_explained ? uncaught : closing_lines_explain(&log->kept, now);
 }
 
 const struct signature *log_fatal_report(const struct process *process)
