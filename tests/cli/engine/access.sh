@@ -50,7 +50,7 @@ expect_outcome 3 "$(doubted rejected-login NOPERM)" -- run "$variable.RIGHTS=-wa
 expect_outcome 3 "$(doubted rejected-login 'unknown command')" -- run "$variable.MORE=--rename-command GET hidden"
 expect_outcome 3 "$(doubted incompatible-server TLS)" -- run --set "system.options.setup=[sh, -c, $certificate]" \
     "$variable.MORE=--port 0 --tls-port 6379 --tls-cert-file crt --tls-key-file key --tls-ca-cert-file crt --tls-replication yes"
-expect_outcome 3 "$(doubted incompatible-server "'main'")" -- run --set system.options.protocol=http --set system.options.port=6379 \
+expect_outcome 3 "$(doubted incompatible-server TLS)" -- run --set system.options.protocol=http --set system.options.port=6379 \
     --set system.options.credentials=null --set checks=null
 
 # ---------------------------------------------------------------------------------------------- etcd

@@ -82,7 +82,7 @@ storm()
         --set 'faults=[{name: stop, kind: NodeChaos, action: pause, at: 5s, duration: 2s}]' "${@:4}"
 }
 recovery=(--set 'metastability={trigger: stop, within: 15s, probe: {kind: none}}')
-saturated='.answer.text | test("CPU \\w+ main\\b")'
+saturated='.answer.text | test("CPU \\w+ the system")'
 expect_outcome 0 "$firm" "$saturated | not" -- storm stable 3/s 1 "${recovery[@]}"
 expect_outcome 3 "$close" -- storm near 7/s 1 "${recovery[@]}"
 expect_outcome 3 "$close" 'none(.claims[] | select(.status == 1))' -- storm tipped 7/s 2 "${recovery[@]}"

@@ -62,11 +62,11 @@ END
 run='squall run server.yaml --allow-processes -j1 --restart --recheck 0%'
 # shellcheck disable=SC2086
 {
-    expect 0 'main CPU +60\.[0-2]% ' -- $run
+    expect 0 '^    CPU +60\.[0-2]% ' -- $run
     # The server has one thread, so more CPUs lower only the mean of the cores.
     expect_outcome 0 '[.utilization[] | [.resource, (.mean * 100 | round)]] == [["CPU", 30], ["busiest-thread", 60]]' -- \
         $run $set.cpus=2
-    expect 0 @no-effect "'perMessage'" 'main CPU +60\.[0-2]% ' -- \
+    expect 0 @no-effect "'perMessage'" '^    CPU +60\.[0-2]% ' -- \
         $run --set system.host.cpu.perMessage=1ms
     # The node is killed and paused while it computes.
     expect_outcome 0 '[.faults[].strikes] == [1, 1]' -- $run --recheck 100% --set load.app.rate=2000/s --set 'faults=[

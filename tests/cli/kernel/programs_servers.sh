@@ -90,7 +90,7 @@ client: {timeout: 10s, deadline: none, retry: {maxAttempts: 1}}
 checks: [{always: process.runs}]
 seeds: 1
 END
-expect 0 'main CPU +60\.[0-2]% ' -- squall run server.yaml --allow-processes -j1 --recheck 0%
+expect 0 '^    CPU +60\.[0-2]% ' -- squall run server.yaml --allow-processes -j1 --recheck 0%
 
 # ---------------------------------------------------------------------------------------------- pipes
 # The child that writes a full copy blocks on a pipe after 64 KiB.

@@ -73,7 +73,7 @@ expect 4 @different-digest -- squall shrink half --episode machine-lost:2-1#1 --
 expect 2 @no-match -- squall shrink half --episode machine-lost:3-2
 expect 0 -- squall shrink half --max-runs 30 -o small.yaml
 expect_outcome 99 '[claims("fault").name] == ["lost"]' -- squall run small.yaml
-expect_outcome 0 -- squall run small.yaml --set faults=null
+expect_outcome 0 -- squall run small.yaml --set faults=null --set regression=null
 # One of three nodes is down for 36.4 h per year, or for 4 times as long with a slower repair.
 expect_outcome 1 "$downtime.value / 3600 | between(142; 147)" -- run "$@" --set system.nodes=3 --set availability.mttr=4h
 expect_outcome 0 -- run "$@" --set 'expect={violated: [outage-until-repair]}'

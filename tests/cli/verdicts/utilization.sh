@@ -23,12 +23,12 @@ expect_outcome 0 '[.utilization[] | [.group, .resource]] == [["main", "CPU"], ["
     '.utilization[] | .mean, .busiest_node, .peak | between(0.6995; 0.7005)' '.tiers == [] and .capacity == []' \
     '.retry_policies[] | is({caller: "web", attempts: "4", timeout: "1s", deadline: "none"})' -- squall run known.yaml
 snapshot known
-expect 0 'main CPU +17\.5% ' 'main workers +35\.0% ' -- \
+expect 0 '^    CPU +17\.5% ' '^    workers +35\.0% ' -- \
     squall run known.yaml --set system.host.cores=4 --set system.options.servers=2 --out cores
-expect 0 '!main CPU' "main workers$seventy" -- squall run known.yaml --set system.options.uses=time --out time
-expect 0 'main CPU +35\.0% +70\.0% +70\.0%$' -- squall run known.yaml --set system.nodes=2 --set client.route=first --out two
+expect 0 '!^    CPU +[0-9]' "^    workers$seventy" -- squall run known.yaml --set system.options.uses=time --out time
+expect 0 '^    CPU +35\.0% +70\.0% +70\.0%$' -- squall run known.yaml --set system.nodes=2 --set client.route=first --out two
 # Half of the measured time is spent down.
-expect 0 'main CPU +3[45]\.[0-9]% +3[45]\.[0-9]% +70\.0%$' 'main workers +3[45]\.[0-9]% ' -- squall run known.yaml --out down \
+expect 0 '^    CPU +3[45]\.[0-9]% +3[45]\.[0-9]% +70\.0%$' '^    workers +3[45]\.[0-9]% ' -- squall run known.yaml --out down \
     --set 'faults=[{name: crash, kind: NodeChaos, action: kill, at: 11250ms, duration: 1m}]'
 
 # 20 commits per second, each with one sync of 10 ms.
@@ -42,11 +42,11 @@ load:
   writes: {rate: 20/s, workload: {updateProportion: 100%}}
 seeds: 1
 END
-expect 0 'main disk +20\.[0-9]% ' -- squall run disk.yaml
+expect 0 '^    disk +20\.[0-9]% ' -- squall run disk.yaml
 
 sed 's/name: known/name: share/; s|rate: 70/s|utilization: 70%|' known.yaml >share.yaml
 chosen='^    web +100/s +70\.0% +70/s$'
-expect 0 "$chosen" "main CPU$seventy" -- squall run share.yaml -j1
+expect 0 "$chosen" "^    CPU$seventy" -- squall run share.yaml -j1
 expect 0 "$chosen" -- squall run share.yaml -j2 --seeds 7..9 --out seeds
 expect 3 "$chosen" -- squall run share.yaml --shard 2/2 --out shard
 for name in known share; do
@@ -58,7 +58,7 @@ expect 0 "$chosen" -- squall run share.yaml --out faulty \
     --set 'faults=[{name: slow, kind: NodeChaos, action: pause, at: 3s, duration: 100ms}]'
 expect 0 '^    web +400/s +70\.0% +280/s$' -- \
     squall run share.yaml --set system.host.cores=4 --set system.options.servers=4 --out four
-expect 0 'main CPU +50\.0% ' '!^    web +100/s' -- squall run share.yaml --set load.web.rate=50/s --out rate
+expect 0 '^    CPU +50\.0% ' '!^    web +100/s' -- squall run share.yaml --set load.web.rate=50/s --out rate
 expect 0 '^    web +100/s +20\.0% +20/s$' -- squall run known.yaml --set load.web.utilization=20% --out swapped
 sed 's|utilization: 70%|&, rate: 5/s|' share.yaml >both.yaml
 expect 2 @conflicting-keys "'rate'.*'utilization'" -- squall run both.yaml
@@ -76,6 +76,6 @@ expect 0 'web \(preset=none\) +1 +1s +none +none +none$' \
     'web \(preset=aws-standard\) +3 +1s +none +50ms .* 20s, jitter +500 tokens$' -- squall run presets.yaml
 sed 's/name: known/name: rates/' known.yaml >rates.yaml
 echo 'sweep: {load.web.rate: [10/s, 20/s]}' >>rates.yaml
-expect 0 '^    web +4 +1s ' '!web \(rate' 'main CPU \(rate=20/s\) +20\.0% ' -- squall run rates.yaml # not squall's wording
+expect 0 '^    web +4 +1s ' '!web \(rate' '^    CPU \(rate=20/s\) +20\.0% ' -- squall run rates.yaml # not squall's wording
 
 finish
