@@ -18,6 +18,7 @@ const char *outage_kind_noun(enum spec_outage_kind kind)
         [OUTAGE_POWER_LOSS] = "power loss",
         [OUTAGE_RECREATE] = "recreation",
         [OUTAGE_RESTART] = "short restart",
+        [OUTAGE_FAILOVER] = "kill of the leader",
         [OUTAGE_DELETE] = "deletion",
         [OUTAGE_ROLLOUT] = "rollout",
         [OUTAGE_DRAIN] = "drain",

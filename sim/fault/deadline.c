@@ -85,7 +85,7 @@ int64_t deadline_duration_ns(const struct world *world, const struct spec_fault 
     const int64_t drawn_ns = dist_sample(&fault->duration, rng);
     const bool is_longest = outage != NULL && world->own_seed == outage->full_seed &&
                             (outage->kind == OUTAGE_KILL || outage->kind == OUTAGE_PARTITION ||
-                             outage->kind == OUTAGE_NODE_LOSS);
+                             outage->kind == OUTAGE_FAILOVER || outage->kind == OUTAGE_NODE_LOSS);
     return is_longest && fault->duration.kind == DIST_UNIFORM ? fault->duration.b : drawn_ns;
 }
 

@@ -8,6 +8,7 @@
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 #include "sim/input/convert.h"
+#include "sim/input/mix.h"
 #include "sim/input/seeds.h"
 #include "sim/input/yaml_text.h"
 #include "sim/spec/verdict.h"
@@ -48,6 +49,7 @@ static const struct kind {
     [OUTAGE_RECREATE] = {"recreate", "recreate", "kind: NodeChaos, action: kill, recreate: true",
                          true},
     [OUTAGE_RESTART] = {"restart", "restart", "kind: NodeChaos, action: kill", false},
+    [OUTAGE_FAILOVER] = {"failover", "failover", "kind: NodeChaos, action: kill", false},
     [OUTAGE_DELETE] = {"delete", "delete", "kind: NodeChaos, action: delete, mode: all", false},
     [OUTAGE_ROLLOUT] = {"rollout", "rollout", "kind: NodeChaos, action: rollout", false},
     [OUTAGE_DRAIN] = {"drain", "drain",
@@ -245,6 +247,23 @@ static bool is_for_pods(enum spec_outage_kind kind)
     return kind >= OUTAGE_DELETE && kind <= OUTAGE_NODE_LOSS;
 }
 
+/* The members of a cluster of several groups each have their own kill. */
+static bool promises_failover(const struct yaml_node *group)
+{
+    const struct yaml_node *options = yaml_find(group, "options");
+    const struct yaml_node *model = yaml_find(group, "faultModel");
+    const bool is_etcd = strcmp(option_of(group, "protocol"), "etcd") == 0;
+    const struct yaml_node *roles = yaml_find(options, "roles");
+    const bool has_roles =
+        is_etcd || (roles != NULL && roles->count > 0) || *option_of(group, "roleCommand") != '\0';
+    const bool is_promised = *yaml_text_at(model, "failover") == '\0'
+                                 ? is_etcd
+                                 : number_at(&fault_model_object, model, "failover") != 0;
+    uint64_t count = 1;
+    (void)units_u64(yaml_text_at(group, "nodes"), &count, NULL);
+    return has_roles && is_promised && count > 1;
+}
+
 /* Does a word such as `all` give the group a case of this kind? */
 static bool suits(enum spec_outage_kind kind, const struct yaml_node *group)
 {
@@ -255,6 +274,9 @@ static bool suits(enum spec_outage_kind kind, const struct yaml_node *group)
     if (is_for_pods(kind)) {
         return strcasecmp(controller, "Deployment") == 0 ||
                strcasecmp(controller, "StatefulSet") == 0;
+    }
+    if (kind == OUTAGE_FAILOVER) {
+        return promises_failover(group);
     }
     return kind != OUTAGE_RECREATE || (*option_of(group, "image") != '\0' && !is_pod(group));
 }
@@ -325,7 +347,8 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
     struct vec cases;
     vec_init(&cases, sizeof(struct spec_outage), UINT32_MAX);
     for (enum spec_outage_kind kind = OUTAGE_KILL; kind < OUTAGE_RANDOM; kind++) {
-        if (is_smoke(tree) && (kind == OUTAGE_RESTART || kind == OUTAGE_FRESH)) {
+        if (is_smoke(tree) &&
+            (kind == OUTAGE_RESTART || kind == OUTAGE_FAILOVER || kind == OUTAGE_FRESH)) {
             continue;
         }
         if (kind < OUTAGE_RESET) {
@@ -581,8 +604,10 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
     schema_make_name(outage->name, name);
     const struct yaml_node *fault = yaml_parse_own(
         arena_printf(arena, "{name: %s, %s, duration: %s}", name, kind->fault, duration), arena);
+    const struct yaml_node *role =
+        outage->kind == OUTAGE_FAILOVER ? yaml_parse_own("{role: leader}", arena) : NULL;
     fault =
-        with(arena, fault, "selector", with(arena, NULL, "group", victims_of(tree, outage, arena)));
+        with(arena, fault, "selector", with(arena, role, "group", victims_of(tree, outage, arena)));
     if (outage->kind == OUTAGE_RESET) {
         const char *period = arena_printf(arena, "[%s, %s]", duration_text(arena, start_ns(tree)),
                                           duration_text(arena, start_ns(tree) + resets_ns(tree)));

@@ -23,6 +23,7 @@ enum spec_outage_kind {
     OUTAGE_POWER_LOSS, /* after the disks have settled */
     OUTAGE_RECREATE,   /* a new container, with the old volumes */
     OUTAGE_RESTART,    /* a kill that is over after a moment */
+    OUTAGE_FAILOVER,   /* a kill of the leader, which restarts after another has taken over */
     OUTAGE_DELETE,     /* all pods of a workload simultaneously */
     OUTAGE_ROLLOUT,
     OUTAGE_DRAIN,     /* the machines of all its pods, one after the other */

@@ -46,6 +46,14 @@ static const struct schema_key outages_keys[] = {
      .description = "Services of which one node is killed for only 2 s. A client that waits long "
                     "before it reconnects then stands out",
      .example = "[db]"},
+    {.name = "failover",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "[all]",
+     .description = "Services whose leader is killed, and restarts after another node has had time "
+                    "to take over. Here 'all' means every group of several nodes that has roles "
+                    "and 'faultModel.failover: true', or is etcd",
+     .example = "[db]"},
     {.name = "delete",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
@@ -138,7 +146,8 @@ static const struct schema_key outages_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "Omits the cases 'random', 'faults' and 'fresh-power-loss', the short restarts, "
+         "Omits the cases 'random', 'faults' and 'fresh-power-loss', the short restarts, the "
+         "failovers, "
          "kills and partitions over 10 s, and the wait for late crashes. `squall run --smoke` "
          "sets it",
      .example = "true"},
@@ -216,6 +225,7 @@ void build_outages(struct build *build)
     check_services(build, view, "powerLoss");
     check_services(build, view, "recreate");
     check_services(build, view, "restart");
+    check_services(build, view, "failover");
     check_services(build, view, "delete");
     check_services(build, view, "rollout");
     check_services(build, view, "drain");
