@@ -25,16 +25,15 @@ static const char *drawn_text(struct judging *judging, const struct run_spec *sp
     return text_finish(&text, &judging->outcome->arena);
 }
 
-/* The crash of `crashAt: every-site` in this run, or "". */
+/* The fault at a disk site in this run, or "". */
 static const char *site_text(struct judging *judging, uint32_t cell, long long run)
 {
     const char *text = "";
     struct query_rows row = query_select(
         judging->query, cell,
-        "SELECT name FROM metric WHERE run_id=%lld AND name GLOB '" SITE_METRIC_PREFIX "*'", run);
+        "SELECT name FROM metric WHERE run_id=%lld AND name GLOB '" SITE_METRIC_FAULT "*'", run);
     while (query_next(&row)) {
-        text = arena_printf(&judging->outcome->arena, "a crash just %s",
-                            row.values[0].text + strlen(SITE_METRIC_PREFIX));
+        text = query_text(judging->query, row.values[0].text + strlen(SITE_METRIC_FAULT));
     }
     return text;
 }
@@ -43,7 +42,7 @@ const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
 {
     const struct asked_cell *asked = &judging->asked->cells[cell];
     const long long run = results_run_id(judging->query->results, asked->id, seed);
-    const char *site = asked->spec->has_one_history ? site_text(judging, cell, run) : "";
+    const char *site = site_text(judging, cell, run);
     if (site[0] != '\0' && asked->spec->mix == NULL) {
         return site;
     }
@@ -58,9 +57,8 @@ const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
         injected = query_text(judging->query, row.values[0].text);
     }
     const char *drawn = drawn_text(judging, asked->spec, seed, injected);
-    return site[0] == '\0'
-               ? drawn
-               : arena_printf(&judging->outcome->arena, "%s. It also had %s", drawn, site);
+    return site[0] == '\0' ? drawn
+                           : arena_printf(&judging->outcome->arena, "%s. It had %s", drawn, site);
 }
 
 /* The mix's final reset is in no seed's draw, but is the likely cause of a failure soon after it.
@@ -142,8 +140,7 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
         .reason = query_text(judging->query, values[3].text),
         .message = query_text(judging->query, values[4].text),
         .replay = query_replay(judging->query, cell, values[1].text),
-        .struck =
-            drawn_text(judging, asked->spec, strtoull(values[1].text, NULL, 16), values[8].text),
+        .struck = judging_drawn(judging, cell, strtoull(values[1].text, NULL, 16)),
         .at_s = values[5].real,
         .events = values[6].integer,
         .standing = standing,
@@ -159,9 +156,7 @@ static void list_failures(struct judging *judging, bool wants_withdrawn)
         judging->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, r.seed, r.verdict, r.reason||iif(r.verdict='error', "
         "coalesce(', after '||v.invariant,''),''), coalesce(v.message, d.message, ''), "
-        "v.sim_ns/1e9, r.events, r.reason, coalesce((SELECT group_concat(name, ', ') FROM "
-        "(SELECT f.name FROM fault f WHERE f.run_id=r.run_id GROUP BY f.name ORDER BY "
-        "min(f.ord))), 'no fault') FROM run r LEFT JOIN violation v ON "
+        "v.sim_ns/1e9, r.events, r.reason FROM run r LEFT JOIN violation v ON "
         "v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w WHERE "
         "w.run_id=r.run_id AND w.known=0) LEFT JOIN doubt d ON d.run_id=r.run_id AND "
         "d.ord=(SELECT min(ord) FROM doubt e WHERE e.run_id=r.run_id) "

@@ -534,11 +534,15 @@ static void take_effect(struct judging *judging, uint32_t cell, const struct res
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     const struct results_value *values = row->values;
     const int64_t index = values[1].integer;
-    if (index >= spec->fault_count) {
+    /* The faults of the mix differ between releases, so their indexes do too. */
+    const bool is_written = index < spec->fault_count && spec->faults[index].mixed == NULL;
+    const struct spec_fault *fault =
+        is_written ? &spec->faults[index] : spec_mix_find_fault(spec, values[13].text);
+    if (fault == NULL) {
         return;
     }
     const struct effect effect = {
-        .fault = &spec->faults[index],
+        .fault = fault,
         .limit_ns = spec->limit_ns,
         .counted = values[2].integer,
         .changed_runs = values[3].integer,
@@ -583,26 +587,31 @@ static void judge_mix(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     struct arena *arena = &judging->outcome->arena;
-    const char *all = "-1";
-    const char *harmful = NULL;
+    const char *repairs = "''";
+    const char *loads = "''";
+    bool has_harmful = false;
+    uint32_t first = 0; /* the mix follows the written faults */
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        if (fault->mixed == NULL || spec_mix_is_repair(fault)) {
-            continue;
-        }
-        all = arena_printf(arena, "%s,%u", all, i);
-        if (fault->kind != SPEC_LOAD_CHAOS) {
-            harmful = arena_printf(arena, "%s,%u", harmful != NULL ? harmful : "-1", i);
+        if (fault->mixed == NULL) {
+            first = i + 1;
+        } else if (spec_mix_is_repair(fault)) {
+            repairs = arena_printf(arena, "%s,'%s'", repairs, fault->name);
+        } else if (fault->kind == SPEC_LOAD_CHAOS) {
+            loads = arena_printf(arena, "%s,'%s'", loads, fault->name);
+        } else {
+            has_harmful = true;
         }
     }
     judging_ask_cell(
         judging,
-        arena_printf(arena,
-                     "SELECT count(*), coalesce(sum(reach=0), 0), coalesce(sum(changed>0 AND ord "
-                     "IN (%s)), 0) FROM (SELECT e.ord, max(e.reach) AS reach, sum(e.changed) AS "
-                     "changed FROM run r CROSS JOIN fault_effect e USING(run_id) WHERE "
-                     "r.cell_id=?1 AND e.ord IN (%s) GROUP BY e.ord)",
-                     harmful != NULL ? harmful : all, all),
+        arena_printf(
+            arena,
+            "SELECT count(*), coalesce(sum(reach=0), 0), coalesce(sum(changed>0 AND name "
+            "NOT IN (%s)), 0) FROM (SELECT e.name, max(e.reach) AS reach, sum(e.changed) AS "
+            "changed FROM run r CROSS JOIN fault_effect e USING(run_id) WHERE "
+            "r.cell_id=?1 AND e.ord>=%u AND e.name NOT IN (%s) GROUP BY e.ord)",
+            has_harmful ? loads : "''", first, repairs),
         cell, take_mix);
 }
 
@@ -628,7 +637,7 @@ void judge_faults(struct judging *judging)
                 "(SELECT 1 FROM fault f JOIN violation v USING(run_id) WHERE f.run_id=e.run_id AND "
                 "f.name=e.name AND v.sim_ns>=f.start_ns)), "
                 "sum(u.value>0 AND EXISTS (SELECT 1 FROM metric t WHERE t.run_id=e.run_id AND "
-                "t.name='" POWER_METRIC_RETEST "' AND t.value=1)) "
+                "t.name='" POWER_METRIC_RETEST "' AND t.value=1)), e.name "
                 "FROM fault_effect e CROSS JOIN run r "
                 "USING(run_id) LEFT JOIN metric u ON u.run_id=e.run_id AND "
                 "u.name='" POWER_METRIC_UNSYNCED "'||e.ord LEFT JOIN metric d ON "

@@ -170,7 +170,7 @@ static bool has_steps_left(struct judging *judging, const struct part *part,
                            const struct run_spec *spec)
 {
     const struct outcome_cell *cell = &judging->outcome->cells[part->cell];
-    return spec->faults[part->index].when.is_every_step && cell->fail == 0 &&
+    return spec->faults[part->index].when.is_numbered && cell->fail == 0 &&
            timing_of(judging, part, spec).injections >= cell->runs;
 }
 

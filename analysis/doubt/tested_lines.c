@@ -341,31 +341,38 @@ static long long count_steps(struct judging *judging, int hits)
     return count;
 }
 
+/* Each configuration has its own sites. */
 static void describe_sites(struct testing *testing)
 {
     struct judging *judging = testing->judging;
-    long long hit = 0;
+    long long crashed = 0;
+    long long faulty = 0;
     long long all = 0;
     bool is_all_known = true;
     struct query_rows row = query_select(
         judging->query, OUTCOME_WHOLE,
-        "SELECT r.cell_id, sum(m.name<>'" SITE_METRIC_COUNT "'), "
-        "CAST(max(iif(m.name='" SITE_METRIC_COUNT "', m.value, 0)) AS INTEGER) FROM run r "
-        "CROSS JOIN metric m ON m.run_id=r.run_id AND m.name GLOB 'site*' AND "
-        "(m.name='" SITE_METRIC_COUNT "' OR m.name GLOB '" SITE_METRIC_PREFIX "*') GROUP BY 1");
+        "SELECT cell_id, sum(is_site AND crashed), sum(is_site AND faulty), sum(is_site), "
+        "sum(NOT is_site) FROM (SELECT r.cell_id, m.name<>'" SITE_METRIC_COUNT "' AS is_site, "
+        "max(m.value=%d) AS crashed, max(m.value=%d) AS faulty FROM run r CROSS JOIN metric m ON "
+        "m.run_id=r.run_id AND m.name GLOB 'site*' AND (m.name='" SITE_METRIC_COUNT "' OR m.name "
+        "GLOB '" SITE_METRIC_SEEN "*') GROUP BY r.cell_id, m.name) GROUP BY 1",
+        SITE_CRASHED, SITE_DISK_FAULT);
     while (query_next(&row)) {
-        hit += row.values[1].integer;
-        all += row.values[2].integer;
-        is_all_known = is_all_known && row.values[2].integer > 0;
+        crashed += row.values[1].integer;
+        faulty += row.values[2].integer;
+        all += row.values[3].integer;
+        is_all_known = is_all_known && row.values[4].integer > 0;
     }
-    if (hit + all > 0) {
-        judging_observation(
-            judging, "sites",
-            is_all_known
-                ? arena_printf(testing->arena, "crashed at %lld of %lld disk sites", hit, all)
-                : arena_printf(testing->arena, "crashed at %lld disk site%s, and more may remain",
-                               hit, plural(hit)));
+    if (all == 0) {
+        return;
     }
+    struct arena *arena = testing->arena;
+    judging_observation(
+        judging, "sites",
+        arena_printf(arena, "crashed at %lld of %s%lld disk site%s%s", crashed,
+                     is_all_known ? "" : "at least ", all, plural(all),
+                     faulty > 0 ? arena_printf(arena, ", and had disk faults at %lld", faulty)
+                                : ""));
 }
 
 static void describe_steps(struct testing *testing)

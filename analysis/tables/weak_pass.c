@@ -35,16 +35,16 @@ static long long count_faulty_runs(struct tabling *tabling, uint32_t cell)
     if (spec->mix == NULL) {
         return tabling->outcome->cells[cell].struck;
     }
-    const char *repairs = "-1";
+    const char *repairs = "''";
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         if (spec_mix_is_repair(&spec->faults[i])) {
-            repairs = arena_printf(arena, "%s,%u", repairs, i);
+            repairs = arena_printf(arena, "%s,'%s'", repairs, spec->faults[i].name);
         }
     }
     return query_sum(query_select(tabling->query, cell,
                                   "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND EXISTS(SELECT "
                                   "1 FROM fault_effect e WHERE e.run_id=r.run_id AND e.began>0 "
-                                  "AND e.ord NOT IN (%s))",
+                                  "AND e.name NOT IN (%s))",
                                   repairs));
 }
 

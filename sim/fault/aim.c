@@ -169,7 +169,7 @@ static bool takes(struct fault_process *process, const struct step_visit *visit)
     bool *was_taken = &aim->was_taken[steps_number(process->set->steps, visit->step)];
     const int64_t wait_ns =
         aim->is_in_window ? fault->aim_window_ns / WAITS_PER_WINDOW : fault->when.mean_wait_ns;
-    const bool is_taken = fault->when.is_every_step
+    const bool is_taken = fault->when.is_distinct
                               ? !*was_taken
                               : wait_ns == 0 || is_drawn(process, visit->step, wait_ns, *was_taken);
     *was_taken |= is_taken;
@@ -269,7 +269,7 @@ const char *aim_count_injection(struct fault_process *process)
         set->busy_stops += is_busy;
     }
     if (visit == NULL) {
-        return process->io_sites.chosen;
+        return process->io_sites.place;
     }
     visit->step.kind->hits[steps_number(set->steps, visit->step) % STEPS_PER_KIND]++;
     const char *step = steps_describe(world, visit->step, world->nodes[visit->node].env.name);

@@ -2,8 +2,8 @@
  *
  * Faults triggered by an event on a node. Each fault process counts its own trigger events. It
  * injects the fault from a separate scheduler event, because a node cannot be crashed in the middle
- * of its code. The exception is a disk fault triggered by a sync or a drawn kind of I/O: it is
- * injected during the call, and so affects that very call.
+ * of its code. The exception is a disk fault triggered by a sync, a site or a drawn kind of I/O: it
+ * is injected during the call, and so affects that very call.
  *
  * If no fault has a trigger, nodes test only one bit and disks have no filter. */
 #include "sim/fault/process.h"
@@ -71,8 +71,9 @@ void fault_await_event(struct fault_process *process)
 static void trigger(struct fault_process *process, enum spec_event_kind kind)
 {
     const struct spec_fault *fault = process->fault;
-    const bool is_in_call = kind == SPEC_EVENT_FSYNC ||
-                            (fault->when.kind == SPEC_EVENT_IO && fault->when.mean_wait_ns > 0);
+    const bool chooses_calls = fault->when.mean_wait_ns > 0 || fault->when.is_distinct;
+    const bool is_in_call =
+        kind == SPEC_EVENT_FSYNC || (fault->when.kind == SPEC_EVENT_IO && chooses_calls);
     if (fault->kind == SPEC_IO_CHAOS && is_in_call && fault->when.after_ns == 0) {
         fault_strike(process);
     } else {
@@ -80,15 +81,18 @@ static void trigger(struct fault_process *process, enum spec_event_kind kind)
     }
 }
 
-/* Some faults count only a sample of the disk calls, or only the first call at each site. */
-static bool takes(struct fault_process *process, const struct node *node, struct fault_event event)
+/* The event that the fault has waited for. True: it has triggered the fault. */
+static bool reach_event(struct fault_process *process, const struct node *node)
 {
     const struct spec_event *when = &process->fault->when;
-    const char *path = event.name != NULL ? event.name : "";
-    if (when->is_every_step) {
-        return io_sites_is_new(process, node, path, event.what);
+    process->source = node->index;
+    if (when->further_io_max > 0) {
+        process->io_left = (uint32_t)rng_below(&process->when, (uint64_t)when->further_io_max + 1);
     }
-    return when->mean_wait_ns == 0 || io_kinds_takes(process, path, event.what);
+    if (process->io_left == 0) {
+        trigger(process, when->kind);
+    }
+    return process->io_left == 0;
 }
 
 static void hear(struct fault_process *process, const struct node *node, struct fault_event event)
@@ -101,26 +105,30 @@ static void hear(struct fault_process *process, const struct node *node, struct 
         }
         return;
     }
-    if (when->kind == event.kind && is_selected(when, event) && fault_is_waiting(process, node) &&
-        takes(process, node, event)) {
+    const char *path = event.name != NULL ? event.name : "";
+    if (when->kind != event.kind) {
+        return;
+    }
+    if (when->is_distinct) { /* the other calls precede sites, so they matter too */
+        if (fault_is_waiting(process, node) &&
+            io_sites_visit(process, node, path, event.what, is_selected(when, event))) {
+            reach_event(process, node);
+        }
+    } else if (is_selected(when, event) && fault_is_waiting(process, node) &&
+               (when->mean_wait_ns == 0 || io_kinds_takes(process, path, event.what))) {
         fault_count_event(process, node);
     }
 }
 
-bool fault_count_event(struct fault_process *process, const struct node *node)
+uint64_t fault_awaited_count(const struct fault_process *process)
 {
     const struct spec_event *when = &process->fault->when;
-    if (++process->heard < (when->is_every_step ? node->world->number : when->count)) {
-        return false;
-    }
-    process->source = node->index;
-    if (when->further_io_max > 0) {
-        process->io_left = (uint32_t)rng_below(&process->when, (uint64_t)when->further_io_max + 1);
-    }
-    if (process->io_left == 0) {
-        trigger(process, when->kind);
-    }
-    return process->io_left == 0;
+    return when->is_numbered ? process->set->world->number : when->count;
+}
+
+bool fault_count_event(struct fault_process *process, const struct node *node)
+{
+    return ++process->heard >= fault_awaited_count(process) && reach_event(process, node);
 }
 
 void fault_hear(struct fault_set *set, const struct node *node, struct fault_event event)

@@ -202,3 +202,19 @@ void fault_leave_down(struct fault_set *set, uint32_t node)
     node_set_add(&set->away, node);
     node_crash(&set->world->nodes[node], SQ_LIFE_CRASH);
 }
+
+void fault_leave_cut_off(struct fault_set *set, uint32_t node, const struct node_set *peers)
+{
+    static const struct spec_fault partition = {.kind = SPEC_NETWORK_CHAOS,
+                                                .action = SPEC_ACTION_PARTITION};
+    struct arena *arena = &set->world->arena;
+    struct fault_process *process = arena_alloc(arena, sizeof(*process));
+    ASSERT(set->is_healed);
+    *process = (struct fault_process){.set = set,
+                                      .fault = &partition,
+                                      .count = arena_alloc(arena, sizeof(*process->count)),
+                                      .is_active = true,
+                                      .struck = node_set_range(node, 1),
+                                      .other = *peers};
+    strike_links(process, NULL);
+}

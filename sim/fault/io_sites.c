@@ -6,10 +6,11 @@
 #include "sim/host/node.h"
 #include "sim/spec/site.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#define SITES_MAX  1024 /* further sites are new at each call, so no search seems complete */
+#define SITES_MAX  1024 /* further sites get no number, and no search then seems complete */
 #define PATH_SHOWN 48
 
 struct io_call {
@@ -45,11 +46,27 @@ static const char *describe(const struct node *node, const struct io_call *own,
                                               verbs[previous->call], previous->path);
 }
 
-bool io_sites_is_new(struct fault_process *process, const struct node *node, const char *path,
-                     enum spec_io_call call)
+/* 0: the run has too many sites. */
+static uint64_t number_of(struct io_sites *sites, uint64_t site)
+{
+    uint32_t index = 0;
+    while (index < sites->count && sites->seen[index] != site) {
+        index++;
+    }
+    if (index == SITES_MAX) {
+        return 0;
+    }
+    sites->seen[index] = site;
+    sites->count += index == sites->count;
+    return index + 1;
+}
+
+bool io_sites_visit(struct fault_process *process, const struct node *node, const char *path,
+                    enum spec_io_call call, bool is_selected)
 {
     struct world *world = node->world;
     struct io_sites *sites = &process->io_sites;
+    const int64_t wrap_ns = process->fault->when.wrap_ns;
     if (sites->seen == NULL) {
         sites->seen = arena_alloc_array(&world->arena, SITES_MAX, sizeof(*sites->seen));
         sites->previous =
@@ -57,32 +74,50 @@ bool io_sites_is_new(struct fault_process *process, const struct node *node, con
     }
     const struct io_call previous = sites->previous[node->index];
     const struct io_call own = call_on(path, call);
-    const uint64_t site = hash_mix(hash_mix(0, previous.kind), own.kind);
     sites->previous[node->index] = own;
-    for (uint32_t i = 0; i < sites->count; i++) {
-        if (sites->seen[i] == site) {
-            return false;
-        }
+    if (!is_selected) {
+        return false;
     }
-    if (sites->count < SITES_MAX) {
-        sites->seen[sites->count++] = site;
+    if (sites->wrapped == 0 && wrap_ns > 0 && world_now(world) >= wrap_ns) {
+        sites->wrapped = sites->count;
     }
-    if (process->heard + 1 == world->number) { /* the site of this run's crash */
-        sites->chosen = describe(node, &own, &previous);
+    const uint64_t site = hash_mix(hash_mix(node->group_index, previous.kind), own.kind) | 1;
+    const uint64_t number = number_of(sites, site);
+    const uint64_t awaited = fault_awaited_count(process);
+    const uint64_t wrapped = sites->wrapped > 0 ? 1 + ((awaited - 1) % sites->wrapped) : awaited;
+    if (number == 0 || (number != awaited && number != wrapped)) {
+        return false;
     }
+    sites->chosen = site;
+    sites->place = describe(node, &own, &previous);
+    process->io_kinds.taken_file = io_kinds_of_file(path);
     return true;
 }
 
 void io_sites_export(const struct fault_set *set,
                      void (*add)(void *context, const char *metric, uint64_t value), void *context)
 {
+    struct arena *arena = &set->world->arena;
     for (uint32_t i = 0; i < set->count; i++) {
         const struct fault_process *process = &set->processes[i];
         const struct io_sites *sites = &process->io_sites;
-        if (sites->chosen == NULL && sites->seen != NULL) {
-            add(context, SITE_METRIC_COUNT, process->heard);
-        } else if (sites->chosen != NULL && process->count->changed > 0) {
-            add(context, arena_printf(&set->world->arena, SITE_METRIC_PREFIX "%s", sites->chosen),
+        const enum spec_fault_kind kind = process->fault->kind;
+        const enum site_result result = process->count->changed == 0 ? SITE_PASSED
+                                        : kind == SPEC_NODE_CHAOS    ? SITE_CRASHED
+                                        : kind == SPEC_IO_CHAOS      ? SITE_DISK_FAULT
+                                                                     : SITE_PASSED;
+        for (uint32_t k = 0; k < sites->count; k++) {
+            add(context, arena_printf(arena, SITE_METRIC_SEEN "%016" PRIx64, sites->seen[k]),
+                sites->seen[k] == sites->chosen ? result : SITE_PASSED);
+        }
+        if (sites->count > 0 && sites->count < SITES_MAX && process->fault->when.what == 0 &&
+            (sites->chosen == 0 || sites->wrapped > 0)) {
+            add(context, SITE_METRIC_COUNT, sites->count);
+        }
+        if (sites->chosen != 0 && result != SITE_PASSED) {
+            add(context,
+                arena_printf(arena, SITE_METRIC_FAULT "a %s just %s",
+                             result == SITE_CRASHED ? "crash" : "disk fault", sites->place),
                 1);
         }
     }

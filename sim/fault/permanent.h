@@ -26,5 +26,7 @@ bool fault_end_permanent(struct fault_set *set, bool is_needed);
 struct node_set fault_lost_nodes(const struct fault_set *set);
 /* Kills the node's program for the rest of the run, after the faults have healed. */
 void fault_leave_down(struct fault_set *set, uint32_t node);
+/* Likewise partitions the node from `peers`. */
+void fault_leave_cut_off(struct fault_set *set, uint32_t node, const struct node_set *peers);
 
 #endif

@@ -160,12 +160,16 @@ const struct spec_fault *fault_draw(const struct fault_set *set, const struct sp
     if (fault == NULL) {
         return NULL;
     }
-    if (node_set_is_empty(&set->spared) && fault->strength == 0) {
+    const bool is_at_site = fault->mixed != NULL && fault->when.is_distinct;
+    if (node_set_is_empty(&set->spared) && fault->strength == 0 && !is_at_site) {
         return fault;
     }
     struct spec_fault *drawn = arena_alloc(&world->arena, sizeof(*drawn));
     *drawn = *fault;
     node_set_take(&drawn->selector.nodes, &set->spared);
+    if (is_at_site) {
+        drawn->when.count = spec_mix_site(world->spec->mix, world->seed);
+    }
     if (fault->strength > 0) {
         draw_strength(world, drawn);
     }

@@ -191,12 +191,14 @@ const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_s
         items[count] = faults->items[count];
     }
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        const struct spec_fault *fault = &spec->faults[i];
-        const int variant = fault->mixed != NULL ? spec_mix_variant(spec, fault, seed) : -1;
-        if (variant >= 0) {
-            const struct yaml_node *item = yaml_parse_own(fault->mixed->texts[variant], arena);
+        struct text text;
+        text_init(&text);
+        if (spec_mix_write_fault(spec, &spec->faults[i], seed, &text)) {
+            const struct yaml_node *item =
+                yaml_parse_own(arena_strdup(arena, text_of(&text)), arena);
             items[count++] = tree_edit_with(arena, item, "swarm", "false");
         }
+        text_release(&text);
     }
     tree = tree_edit_put_node(arena, tree, "faults", tree_edit_list(arena, items, count));
     for (uint32_t i = 0; i < spec->mix->varied_count; i++) {

@@ -33,7 +33,7 @@ static inline const char *spec_boot_obstacle(const struct run_spec *spec)
         return "the arms of a recovery test fork from the run of their own seed instead";
     }
     if (spec->has_one_history) {
-        return "with 'crashAt: every-state' or 'every-step', all seeds repeat the run of seed 1";
+        return "with this 'crashAt', all seeds repeat the run of seed 1";
     }
     return spec_has_startup(spec) ? NULL
                                   : "no real program boots before time 0. See the option 'ready'";

@@ -132,7 +132,9 @@ struct spec_event {
     /* MESSAGE: `name` is a glob of kinds of request, and `what` has bits of enum step_point. */
     const struct node_set *peers; /* NULL: any node or load */
     int64_t mean_wait_ns; /* not 0: steps or kinds of I/O count at random, each equally often */
-    bool is_every_step;   /* each distinct step counts once, and the run's number is `count` */
+    bool is_distinct;     /* each step or disk site (sim/fault/io_sites.h) counts only once */
+    bool is_numbered;     /* `crashAt`: the run's number replaces `count` */
+    int64_t wrap_ns;      /* not 0: from then on, a `count` beyond the sites so far wraps around */
 };
 
 enum spec_direction {

@@ -3,19 +3,31 @@
 
 #include "sim/base/base.h"
 
+#include <inttypes.h>
+
 #define ROW_SEEDS_MAX 8
 #define ALL_SIXTHS    6
+#define SITE_BLOCK    64
+#define SITE_STRIDE   25 /* it has no factor in common with the block */
 
 const struct spec_seed_traits spec_seed_traits[SPEC_SEED_KINDS] = {
 #define SEED_KIND(kind, word, others, takes_turns) {(word), SPEC_OTHERS_##others, (takes_turns)},
 #include "sim/spec/mix_seeds.def"
 };
 
-static const struct {
+const struct spec_retired spec_mix_retired[] = {
+#define RETIRED(name, successor) {(name), (successor)},
+#include "sim/spec/mix_seeds.def"
+    {NULL, NULL}};
+
+static const struct row {
+    bool is_special;
+    enum spec_mix_system system;
     enum spec_seed_kind kind;
     uint8_t seeds[ROW_SEEDS_MAX + 1]; /* up to a 0 */
 } rows[] = {
-#define SEEDS(kind, ...) {SPEC_SEED_##kind, {__VA_ARGS__}},
+#define SEEDS(system, kind, ...) {false, SPEC_SYSTEM_##system, SPEC_SEED_##kind, {__VA_ARGS__}},
+#define SPECIAL_SEEDS(kind, ...) {true, SPEC_SYSTEM_SINGLE, SPEC_SEED_##kind, {__VA_ARGS__}},
 #include "sim/spec/mix_seeds.def"
 };
 
@@ -32,9 +44,11 @@ void spec_mix_plan(struct spec_mix *mix, const struct run_spec *spec)
     for (uint32_t i = 0; i < SPEC_MIX_CYCLE; i++) {
         mix->kinds[i] = has_only_races ? SPEC_SEED_RACE : SPEC_SEED_RANDOM;
     }
-    for (uint32_t i = ARRAY_COUNT(rows); i-- > 0;) {
-        for (const uint8_t *seed = rows[i].seeds; *seed != 0 && has_faults[rows[i].kind]; seed++) {
-            mix->kinds[*seed - 1] = rows[i].kind;
+    for (const struct row *row = rows; row < rows + ARRAY_COUNT(rows); row++) {
+        const bool applies =
+            (row->is_special || row->system == mix->system) && has_faults[row->kind];
+        for (const uint8_t *seed = row->seeds; *seed != 0 && applies; seed++) {
+            mix->kinds[*seed - 1] = row->kind;
         }
     }
     mix->omits_races &= !has_faults[SPEC_SEED_RACE];
@@ -50,16 +64,35 @@ static enum spec_seed_kind kind_of(const struct spec_mix *mix, uint64_t seed)
     return mix->kinds[place_of(seed)];
 }
 
-/* The first seed of a kind has the turn 1, the second the turn 2, and so on. */
-static uint64_t turn_of(const struct spec_mix *mix, uint64_t seed)
+/* The number of earlier seeds of the same kind. */
+static uint64_t rank_of(const struct spec_mix *mix, uint64_t seed)
 {
     const enum spec_seed_kind kind = kind_of(mix, seed);
     uint64_t earlier = 0;
     for (uint32_t i = 0; i < SPEC_MIX_CYCLE; i++) {
         earlier += mix->kinds[i] == kind ? (seed - 1) / SPEC_MIX_CYCLE + (i < place_of(seed)) : 0;
     }
-    ASSERT(mix->turn_counts[kind] > 0);
-    return 1 + earlier % mix->turn_counts[kind];
+    return earlier;
+}
+
+/* The first seed of a kind has the turn 1, the second the turn 2, and so on. */
+static uint64_t turn_of(const struct spec_mix *mix, uint64_t seed)
+{
+    const uint32_t count = mix->turn_counts[kind_of(mix, seed)];
+    ASSERT(count > 0);
+    return 1 + rank_of(mix, seed) % count;
+}
+
+/* Each fault tries every number of a block once. It does so in strides, because rare sites have
+ * high numbers and a search may be short. The faults start at different numbers. Few programs have
+ * more sites than one block, so each further block comes half as often. */
+uint64_t spec_mix_site(const struct spec_mix *mix, uint64_t seed)
+{
+    const uint64_t count = mix->turn_counts[SPEC_SEED_SITE];
+    const uint64_t trial = rank_of(mix, seed) / count;
+    const uint64_t start = (turn_of(mix, seed) - 1) * SITE_BLOCK / count;
+    const uint64_t block = (uint64_t)__builtin_ctzll((trial / SITE_BLOCK) + 1);
+    return 1 + (block * SITE_BLOCK) + ((start + trial + 1) * SITE_STRIDE % SITE_BLOCK);
 }
 
 /* The chance of a random fault's set. */
@@ -77,6 +110,7 @@ static uint64_t sixths_of(enum spec_mix_others others, const struct spec_fault *
     case SPEC_OTHERS_ACTIONS:
         return fault->mixed->is_action ? ALL_SIXTHS / 2 : 0;
     case SPEC_OTHERS_REPEATED_ACTIONS:
+    case SPEC_OTHERS_TOUR:
         return fault->mixed->is_action ? ALL_SIXTHS : 0;
     case SPEC_OTHERS_NONE:
         return 0;
@@ -117,11 +151,57 @@ int spec_mix_variant(const struct run_spec *spec, const struct spec_fault *fault
     if (mixed->is_action && others == SPEC_OTHERS_REPEATED_ACTIONS) {
         return SPEC_MIX_REPEATED;
     }
+    if (mixed->is_action && others == SPEC_OTHERS_TOUR) {
+        return SPEC_MIX_IN_TOUR;
+    }
     struct rng variant = rng_stream(seed, fault->name, 0, "mix variant");
     const int drawn = (int)rng_below(&variant, (uint64_t)SPEC_MIX_VARIANTS);
     const bool is_rare = mixed->seeds == SPEC_SEED_RANDOM &&
                          (others == SPEC_OTHERS_FEW || others == SPEC_OTHERS_NO_STOPS);
     return is_rare ? SPEC_MIX_VARIANTS - SPEC_MIX_LEVELS + drawn % SPEC_MIX_LEVELS : drawn;
+}
+
+bool spec_mix_write_fault(const struct run_spec *spec, const struct spec_fault *fault,
+                          uint64_t seed, struct text *out)
+{
+    const int variant = fault->mixed != NULL ? spec_mix_variant(spec, fault, seed) : -1;
+    if (variant < 0) {
+        return false;
+    }
+    const char *text = fault->mixed->texts[variant];
+    if (!fault->when.is_distinct) {
+        text_add(out, text);
+        return true;
+    }
+    const char *site = strstr(text, SPEC_MIX_SITE);
+    text_printf(out, "%.*ssite: %" PRIu64 "%s", (int)(site - text), text,
+                spec_mix_site(spec->mix, seed), site + strlen(SPEC_MIX_SITE));
+    return true;
+}
+
+static const struct spec_fault *find_mixed(const struct run_spec *spec, const char *word)
+{
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (fault->mixed != NULL && strcmp(fault->name + strlen(SPEC_MIX_PREFIX), word) == 0) {
+            return fault;
+        }
+    }
+    return NULL;
+}
+
+const struct spec_fault *spec_mix_find_fault(const struct run_spec *spec, const char *name)
+{
+    if (!text_glob(SPEC_MIX_PREFIX "*", name)) {
+        return NULL;
+    }
+    const char *word = name + strlen(SPEC_MIX_PREFIX);
+    const struct spec_fault *fault = find_mixed(spec, word);
+    for (const struct spec_retired *row = spec_mix_retired; row->name != NULL && fault == NULL;
+         row++) {
+        fault = strcmp(row->name, word) == 0 ? find_mixed(spec, row->successor) : NULL;
+    }
+    return fault;
 }
 
 const struct sq_value *spec_mix_value(const struct run_spec *spec, const struct spec_varied *varied,

@@ -12,6 +12,9 @@
  * the cycle of mix_seeds.def, so a failover follows each kind of seed. */
 #define SPEC_FAILOVER_PERIOD 7
 #define SPEC_FAILOVER_SEED   3
+/* `faultMix.skip` takes it. Every other one of those failovers follows a partition and an action.
+ */
+#define SPEC_FAILOVER_HASTY "failover-after-action"
 
 /* The keys of the option `replicas`, and the choices of the first. */
 enum spec_replicas_key { SPEC_REPLICAS_HOLD, SPEC_REPLICAS_DELAY, SPEC_REPLICAS_EXCEPT };
@@ -27,6 +30,7 @@ enum spec_promise { SPEC_PROMISE_BY_PROTOCOL, SPEC_PROMISE_GIVEN, SPEC_PROMISE_D
 struct spec_failover {
     enum spec_promise promise;
     bool is_in_mix;        /* the fault mix may kill the group's leader */
+    bool may_be_hasty;     /* it may also partition that leader just before */
     uint32_t write_copies; /* 0: not declared */
     int64_t timeout_ns;    /* in which the group detects a failure; 0: not declared */
     struct node_set never_leading;

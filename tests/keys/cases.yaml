@@ -963,6 +963,12 @@ exceptions:
   - keys: "faults[].{aimWindow,when.message,when.step,when.peer,when.meanWait}"
     kinds: anywhere
     reason: They need programs that call each other, which tests/cli/engine/steps.sh has.
+  - keys: "faults[].{when.site,when.wrapAt}"
+    kinds: anywhere
+    reason: They need a program whose disk calls are known, which tests/cli/engine/sites.sh has.
+  - keys: outages.failover
+    kinds: anywhere
+    reason: It needs programs with roles, which tests/cli/verdicts/failovers.sh has.
   - keys: load.*.replay.http
     kinds: anywhere
     reason: It needs an HTTP server, which tests/cli/engine/replay_http.sh has.

@@ -505,17 +505,16 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
     seed = spec->has_one_history ? 1 : seed;
     spec_mix_describe(spec, seed, &text);
     fprintf(out, "For this seed, `faultMix` randomly chose %s.\n", text_of(&text));
-    text_release(&text);
     const char *introduction =
         "The faults in scenario syntax (`squall explain faults` describes the keys):\n";
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        const struct spec_fault *fault = &spec->faults[i];
-        const int variant = fault->mixed != NULL ? spec_mix_variant(spec, fault, seed) : -1;
-        if (variant >= 0) {
-            fprintf(out, "%s  - %s\n", introduction, fault->mixed->texts[variant]);
+        text_clear(&text);
+        if (spec_mix_write_fault(spec, &spec->faults[i], seed, &text)) {
+            fprintf(out, "%s  - %s\n", introduction, text_of(&text));
             introduction = "";
         }
     }
+    text_release(&text);
     fflush(out);
 }
 

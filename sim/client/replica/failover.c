@@ -11,6 +11,7 @@
 #include "sim/base/order.h"
 #include "sim/client/replica/failover_data.h"
 #include "sim/client/replica/failover_plan.h"
+#include "sim/client/replica/failover_prelude.h"
 #include "sim/client/workload.h"
 #include "sim/fault/permanent.h"
 #include "sim/host/program/log_topic.h"
@@ -82,19 +83,13 @@ static void try_again(struct failover *failover)
     replicas_schedule(world, max_i64(pause_ns, PAUSE_NS_MIN), try_write, failover);
 }
 
-/* The roles may have changed while the store settled. */
-static void kill_leader(void *context, struct sched_event *event)
+static void leave_down(void *context, struct sched_event *event)
 {
     struct failover *failover = context;
-    struct failover_plan *plan = &failover->plan;
+    const struct failover_plan *plan = &failover->plan;
     struct world *world = plan->store->world;
     struct failover_report *report = &plan->store->report.failover;
-    const enum failover_state state = failover_plan_make(plan);
     (void)event;
-    if (state != FAILOVER_DONE) {
-        finish(failover, state);
-        return;
-    }
     ASSERT(report->kill_count < FAILOVER_KILLS_MAX);
     report->killed[report->kill_count++] = plan->leader;
     services_peer(&world->nodes[plan->leader])->is_left_down = true;
@@ -104,6 +99,18 @@ static void kill_leader(void *context, struct sched_event *event)
     failover->has_killed = true;
     failover->since_ns = world_now(world);
     try_again(failover);
+}
+
+/* The roles may have changed while the store settled. */
+static void kill_leader(void *context, struct sched_event *event)
+{
+    struct failover *failover = context;
+    const enum failover_state state = failover_plan_make(&failover->plan);
+    if (state != FAILOVER_DONE) {
+        finish(failover, state);
+    } else if (!failover_prelude_begin(&failover->plan, leave_down, failover)) {
+        leave_down(failover, event);
+    }
 }
 
 /* Settings may excuse the second failover, but never the first. */

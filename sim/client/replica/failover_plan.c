@@ -50,8 +50,7 @@ static enum failover_state first_state_of(const struct replica_store *store)
     return may_kill ? FAILOVER_OTHER_SEED : FAILOVER_NO_KILLS;
 }
 
-/* Stores and shards take turns. */
-static uint64_t turn_of(const struct world *world)
+uint64_t failover_plan_turn(const struct world *world)
 {
     return spec_has_check(world->spec, SPEC_FAILOVER_CHECK) ? world->number
                                                             : world->number / SPEC_FAILOVER_PERIOD;
@@ -63,7 +62,7 @@ struct replica_store *failover_plan_choose(struct world *world)
     struct replica_store *chosen = NULL;
     for (uint32_t i = 0; i < replicas->store_count; i++) {
         struct replica_store *store =
-            &replicas->stores[(turn_of(world) + i) % replicas->store_count];
+            &replicas->stores[(failover_plan_turn(world) + i) % replicas->store_count];
         store->report.failover.state = first_state_of(store);
         chosen =
             chosen == NULL && store->report.failover.state == FAILOVER_OTHER_SEED ? store : chosen;
@@ -123,7 +122,7 @@ static const struct replica_member *find_leader(struct failover_plan *plan, uint
     const struct replica_member *with_key = NULL;
     for (uint32_t i = 0; i < table->member_count; i++) {
         const struct replica_member *member =
-            &table->members[(turn_of(store->world) + i) % table->member_count];
+            &table->members[(failover_plan_turn(store->world) + i) % table->member_count];
         if (store->world->nodes[member->node].role != SQ_ROLE_LEADER ||
             is_outsider(store, member)) {
             continue;

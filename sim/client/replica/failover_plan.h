@@ -20,6 +20,8 @@ struct failover_plan {
     struct failover_duty duty;
 };
 
+/* Counts the seeds that test a failover, so that stores, shards and preludes can take turns. */
+uint64_t failover_plan_turn(const struct world *world);
 /* NULL: this run tests none. Sets the state of the failover of each store. */
 struct replica_store *failover_plan_choose(struct world *world);
 /* Fills the plan of `plan->store`. Returns FAILOVER_DONE, or the reason why there is none.

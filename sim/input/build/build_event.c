@@ -79,6 +79,24 @@ static const struct schema_key event_keys[] = {
      .choices = "write|truncate|create|rename|remove|fsync",
      .description = "Kinds of I/O that trigger a fault with the setting 'io'. Default: all",
      .example = "[rename, remove]"},
+    {.name = "site",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = INT64_MAX - 1,
+     .description =
+         "With 'io', inject the fault at the first call at this disk site. A site is a kind of "
+         "call on a kind of file, after another such call. squall numbers the sites as they first "
+         "occur. A disk fault starts within that call, and without 'path' it affects only that "
+         "kind of file",
+     .example = "17"},
+    {.name = "wrapAt",
+     .type = SCHEMA_DURATION,
+     .min = 1,
+     .max = 365 * DAY,
+     .description =
+         "Time at which 'site' wraps around if it has not been reached. With 'site: 17' and 12 "
+         "sites until then, the fault comes at the next call at site 5. Default: never",
+     .example = "4s"},
     {.name = "message",
      .type = SCHEMA_TEXT,
      .description = "Inject the fault when a real program sends or receives a request whose kind "
@@ -261,6 +279,32 @@ static void read_calls(struct build *build, struct view view, struct spec_event 
     }
 }
 
+static void read_site(struct build *build, struct view view, struct spec_event *event)
+{
+    static const char *const others[] = {"meanWait", "again", "count"};
+    if (!view_has(view, "site")) {
+        if (view_has(view, "wrapAt")) {
+            build_complain(build, view, "wrapAt", MISTAKE_MISSING_PREREQUISITE,
+                           "'wrapAt' requires 'site'");
+        }
+        return;
+    }
+    if (event->kind != SPEC_EVENT_IO) {
+        build_complain(build, view, "site", MISTAKE_MISSING_PREREQUISITE,
+                       "'site' requires 'io': write for example 'io: \"*\"'");
+    }
+    const bool is_set[] = {event->mean_wait_ns > 0, event->is_repeated, event->count > 1};
+    for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
+        if (is_set[i]) {
+            build_complain(build, view, others[i], MISTAKE_CONFLICTING_KEYS,
+                           "write '%s' or 'site', not both", others[i]);
+        }
+    }
+    event->is_distinct = true;
+    event->count = (uint64_t)view_number(view, "site", 1);
+    event->wrap_ns = view_number(view, "wrapAt", 0);
+}
+
 void build_event(struct build *build, struct view fault, struct spec_event *event)
 {
     static const char *const words[] = {"event", "probe", "fsync", "io", "message"};
@@ -299,6 +343,7 @@ void build_event(struct build *build, struct view fault, struct spec_event *even
         event->what = event_rows[row].what;
     }
     read_calls(build, view, event);
+    read_site(build, view, event);
     if (event->kind == SPEC_EVENT_ACKNOWLEDGED && !view_has(view, "selector")) {
         event->selector.nodes = node_set_range(0, build->spec->node_count); /* clients too */
     }
@@ -314,13 +359,13 @@ void build_crash(struct build *build, struct view view, struct spec_fault *fault
     static const char *const others[] = {"at", "every", "when", "swarm", "unsynced"};
     const char *word = view_text(view, "crashAt");
     const bool is_every_site = strcmp(word, "every-site") == 0;
-    const bool is_every_step = is_every_site || strcmp(word, "every-step") == 0;
-    fault->is_every_io = !is_every_step;
+    const bool is_numbered = is_every_site || strcmp(word, "every-step") == 0;
+    fault->is_every_io = !is_numbered;
     fault->is_every_state = strcmp(word, "every-state") == 0;
     fault->survival = fault->is_every_state ? SPEC_SURVIVAL_CHOSEN : fault->survival;
-    build->spec->has_one_history |= fault->is_every_state || is_every_step;
+    build->spec->has_one_history |= fault->is_every_state || is_numbered;
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
-        if (view_has(view, others[i]) && !(is_every_step && strcmp(others[i], "unsynced") == 0)) {
+        if (view_has(view, others[i]) && !(is_numbered && strcmp(others[i], "unsynced") == 0)) {
             build_complain(build, view, others[i], MISTAKE_CONFLICTING_KEYS,
                            "write '%s' or 'crashAt', not both", others[i]);
         }
@@ -341,12 +386,13 @@ void build_crash(struct build *build, struct view view, struct spec_fault *fault
                        "'disk.varyFilesystem' with a sweep of 'disk.default.filesystem'",
                        word);
     }
-    const bool is_at_messages = is_every_step && !is_every_site;
+    const bool is_at_messages = is_numbered && !is_every_site;
     fault->when = (struct spec_event){.kind = is_at_messages ? SPEC_EVENT_MESSAGE : SPEC_EVENT_IO,
                                       .name = "*",
                                       .count = 1,
                                       .selector = fault->selector,
-                                      .is_every_step = is_every_step};
+                                      .is_distinct = is_numbered,
+                                      .is_numbered = is_numbered};
     if (is_every_site && !view_has(view, "unsynced")) { /* all seeds would draw the same */
         fault->survival = SPEC_SURVIVAL_NOTHING;
     }

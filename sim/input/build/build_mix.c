@@ -14,6 +14,7 @@
 #include "sim/spec/model.h"
 #include "sim/spec/operations.h"
 #include "sim/spec/pod.h"
+#include "sim/spec/replicas.h"
 
 #include <string.h>
 
@@ -85,17 +86,27 @@ static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct ro
             (kind->is_default && !view_has(model, "tolerates")));
 }
 
+static bool declares_upgrade(const struct spec_group *group)
+{
+    bool is_all = spec_runs_programs(group);
+    for (uint32_t i = 0; i < spec_part_count(group); i++) {
+        is_all = is_all && spec_has_upgrade(spec_part(group, i));
+    }
+    return is_all;
+}
+
 static bool is_aimed_at(const struct row *row, const struct spec_group *group)
 {
     if (row->aim == AIM_INSTALLER) {
         return group->model != NULL && mix_reports_installs(group->model);
     }
-    if (row->aim == AIM_RECEIVER) {
-        return spec_find_entry(spec_program_of(group)->probes, OPERATION_PROBE_STARTED) != NULL;
-    }
-    if (row->aim == AIM_POD) {
+    if (row->aim == AIM_POD || row->aim == AIM_OLD_POD) {
         const struct spec_controller controller = spec_controller_of(spec_part(group, 0));
-        return spec_is_pod(spec_part(group, 0)) && spec_can_roll_out(&controller);
+        return spec_is_pod(spec_part(group, 0)) && spec_can_roll_out(&controller) &&
+               (row->aim == AIM_POD || declares_upgrade(group));
+    }
+    if (row->aim == AIM_OLD_VERSION) {
+        return declares_upgrade(group) && !spec_is_pod(spec_part(group, 0));
     }
     if (row->aim == AIM_REPLICA) {
         return group->count > 1;
@@ -115,10 +126,12 @@ static bool fits_seeds(const struct mixer *mixer, uint32_t entry, const struct r
         return is_member && group->count > 1 &&
                view_number(mixer->models[entry], "failover", 1) == 1;
     }
-    if (row->seeds == SPEC_SEED_ROTATION || row->seeds == SPEC_SEED_BUSY_ROTATION) {
+    if (row->seeds == SPEC_SEED_ROTATION || row->seeds == SPEC_SEED_BUSY_ROTATION ||
+        row->aim == AIM_MEMBER) {
         return is_member;
     }
-    return row->seeds != SPEC_SEED_OPERATION || spec_runs_programs(group);
+    return (row->seeds != SPEC_SEED_OPERATION && row->seeds != SPEC_SEED_SITE) ||
+           spec_runs_programs(group);
 }
 
 static bool is_meant_for(const struct mixer *mixer, uint32_t entry, const struct row *kind,
@@ -175,18 +188,31 @@ static bool add_cluster_row(struct mixer *mixer, uint32_t entry, const struct ro
     return mixer_add_fault(mixer, &draft, &why) != NULL;
 }
 
-/* The keys of the selector other than its groups. */
-static const char *selector_of(const struct row *row, bool is_led, struct arena *arena)
+static bool has_set(const struct mixer *mixer, const char *set)
 {
+    bool is_found = false;
+    for (uint32_t i = 0; i < mixer->faults.count && !is_found; i++) {
+        const struct spec_fault *fault = vec_at(&mixer->faults, i);
+        is_found = fault->mixed != NULL && strcmp(fault->mixed->set, set) == 0;
+    }
+    return is_found;
+}
+
+/* The keys of the selector other than its groups. */
+static const char *selector_of(const struct mixer *mixer, const struct row *row, bool is_led)
+{
+    if (row->aim == AIM_PRESENT) {
+        return has_set(mixer, "tour-away") ? "except: " SPEC_MIX_PREFIX "tour-away" : "";
+    }
     if (row->aim == AIM_NEW_LEADER || row->aim == AIM_SOURCE || row->aim == AIM_STEP ||
-        row->aim == AIM_INSTALLER || row->aim == AIM_RECEIVER) {
+        row->aim == AIM_INSTALLER) {
         return "as: event";
     }
     if (row->aim == AIM_PEER) {
         return "except: event";
     }
     if (row->aim == AIM_OTHER_MEMBERS) {
-        return arena_printf(arena, "except: " SPEC_MIX_PREFIX "%s", row->set);
+        return arena_printf(mixer->build->arena, "except: " SPEC_MIX_PREFIX "%s", row->set);
     }
     if (row->aim == AIM_FOLLOWER && is_led) {
         return "role: follower";
@@ -227,20 +253,10 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
     const struct draft draft = {
         .row = *row,
         .groups = is_everyone ? "" : arena_printf(build->arena, "group: [%s]", names),
-        .selector = selector_of(row, is_led, build->arena),
+        .selector = selector_of(mixer, row, is_led),
     };
     const char *why = NULL;
     mixer_add_fault(mixer, &draft, &why);
-}
-
-static bool has_set(const struct mixer *mixer, const char *set)
-{
-    bool is_found = false;
-    for (uint32_t i = 0; i < mixer->faults.count && !is_found; i++) {
-        const struct spec_fault *fault = vec_at(&mixer->faults, i);
-        is_found = fault->mixed != NULL && strcmp(fault->mixed->set, set) == 0;
-    }
-    return is_found;
 }
 
 /* A repair, or a further fault of a plan, is needed only if the system gets the first fault. */
@@ -375,9 +391,10 @@ static void add_planned(struct mixer *mixer, const struct mix_setting *setting, 
     row.set = is_of_each_turn ? NULL : row.set;
     row.period = plan.period;
     row.is_repair = row.plan == PLAN_REPAIR;
-    row.aims_at_storage = row.plan == PLAN_STORAGE;
-    row.has_schedule = plan.schedule != NULL;
-    row.keys = row.has_schedule ? arena_printf(arena, "%s, %s", row.keys, plan.schedule) : row.keys;
+    row.aims_at_storage = row.plan == PLAN_STORAGE || row.plan == PLAN_SITE;
+    row.has_schedule = plan.schedule != NULL || row.plan == PLAN_TIMED || row.plan == PLAN_UPGRADE;
+    row.keys =
+        plan.schedule != NULL ? arena_printf(arena, "%s, %s", row.keys, plan.schedule) : row.keys;
     if (row.seeds == SPEC_SEED_EACH_GROUP) {
         add_for_each_group(mixer, &row);
     } else {
@@ -400,6 +417,7 @@ static void add_plans(struct mixer *mixer)
             spec->outage != NULL && spec->outage->is_automatic && !view_has(mixer->view, "quiet")};
     mixer->mix->timeout_ns = mixer->timeout_ns;
     mixer->mix->replicas = mix_replicas(spec);
+    mixer->mix->system = mix_system_of(&setting);
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         if (rows[i].like != NULL) {
             add_planned(mixer, &setting, rows[i]);
@@ -473,6 +491,10 @@ static void check_skipped(struct mixer *mixer)
     struct build *build = mixer->build;
     mixer_skips(mixer, "actions");
     mixer_skips(mixer, "options");
+    mixer_skips(mixer, SPEC_FAILOVER_HASTY);
+    for (const struct spec_retired *row = spec_mix_retired; row->name != NULL; row++) {
+        mixer_skips(mixer, row->name);
+    }
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct sq_model *model = mixer_group(mixer, i)->model;
         const struct yaml_node *options = view_node(mixer->models[i], "options");

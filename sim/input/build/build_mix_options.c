@@ -98,7 +98,11 @@ bool mix_skips(const struct build *build, const char *word)
     const struct view mix = view_at(build->root, "faultMix");
     bool is_found = false;
     for (uint32_t i = 0; i < view_count(mix, "skip"); i++) {
-        is_found |= strcmp(view_item_text(mix, "skip", i), word) == 0;
+        const char *skipped = view_item_text(mix, "skip", i);
+        is_found |= strcmp(skipped, word) == 0;
+        for (const struct spec_retired *row = spec_mix_retired; row->name != NULL; row++) {
+            is_found |= strcmp(skipped, row->name) == 0 && strcmp(word, row->successor) == 0;
+        }
     }
     return is_found;
 }

@@ -2,6 +2,7 @@
 #include "sim/input/build/build_mix_plan.h"
 
 #include "sim/base/order.h"
+#include "sim/spec/controller.h"
 #include "sim/spec/fault_step.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/model.h"
@@ -207,17 +208,40 @@ static const char *schedule_last(const struct mix_setting *setting, struct arena
                         between(arena, period));
 }
 
+enum spec_mix_system mix_system_of(const struct mix_setting *setting)
+{
+    if (!node_set_is_empty(&setting->spec->mix->replicas)) {
+        return setting->has_calls ? SPEC_SYSTEM_REPLICATED_SERVICES : SPEC_SYSTEM_REPLICATED;
+    }
+    return setting->has_calls && !setting->has_commands ? SPEC_SYSTEM_APPLICATION
+                                                        : SPEC_SYSTEM_SINGLE;
+}
+
+/* An earlier upgrade by the mix would leave such a fault nothing to do. */
+static bool has_own_upgrade(const struct run_spec *spec)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has_any |= spec->faults[i].action == SPEC_ACTION_UPGRADE ||
+                   spec->faults[i].rollout_version == SPEC_ROLLOUT_UPGRADE;
+    }
+    return has_any;
+}
+
 struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setting,
                             struct arena *arena)
 {
     const struct run_spec *spec = setting->spec;
     const bool is_search = spec->outage == NULL;
-    const bool is_store =
-        !setting->has_calls || setting->has_commands || !node_set_is_empty(&spec->mix->replicas);
+    const bool is_store = spec->mix->system != SPEC_SYSTEM_APPLICATION;
     switch (kind) {
     case PLAN_SEARCH:
     case PLAN_REPAIR:
+    case PLAN_SITE:
+    case PLAN_TIMED:
         return (struct mix_plan){.applies = is_search};
+    case PLAN_UPGRADE:
+        return (struct mix_plan){.applies = is_search && !has_own_upgrade(spec)};
     case PLAN_CALLS: /* an outage test aims its random faults at steps */
         return (struct mix_plan){.applies = is_search && setting->has_calls};
     case PLAN_COMMANDS:

@@ -14,6 +14,9 @@ enum plan_kind {
     PLAN_CALLS,
     PLAN_COMMANDS,
     PLAN_STORAGE, /* unless the system is an application, whose seeds are better spent on steps */
+    PLAN_SITE,
+    PLAN_TIMED,   /* as SEARCH, and its keys have its times */
+    PLAN_UPGRADE, /* likewise, unless the scenario has a fault that upgrades */
     PLAN_ONCE,
     PLAN_EXPIRY,
     PLAN_RESETS, /* where no restart follows */
@@ -42,6 +45,7 @@ struct mix_plan {
 
 struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setting,
                             struct arena *arena);
+enum spec_mix_system mix_system_of(const struct mix_setting *setting);
 struct node_set mix_replicas(const struct run_spec *spec);
 /* True if one of the group's nodes can be a leader. */
 bool mix_has_leader(const struct spec_group *group);

@@ -87,13 +87,14 @@ static void check_options(struct build *build, const struct spec_group *part, st
     }
 }
 
-static bool mix_kills_leader(const struct build *build, const struct spec_group *group)
+static bool mix_has_action(const struct build *build, const struct spec_group *group,
+                           enum spec_fault_action action)
 {
     for (uint32_t i = 0; i < build->spec->fault_count; i++) {
         const struct spec_fault *fault = &build->spec->faults[i];
-        if (fault->mixed != NULL && fault->action == SPEC_ACTION_KILL &&
+        if (fault->mixed != NULL && fault->action == action &&
             node_set_has(&fault->selector.nodes, group->first)) {
-            return !mix_skips(build, "kill-leader");
+            return true;
         }
     }
     return false;
@@ -103,9 +104,13 @@ static bool mix_kills_leader(const struct build *build, const struct spec_group 
 static struct spec_failover read_failover(struct build *build, const struct spec_group *group,
                                           struct view model)
 {
-    struct spec_failover failover = {.is_in_mix = mix_kills_leader(build, group),
-                                     .write_copies =
-                                         (uint32_t)view_number(model, "writeCopies", 0)};
+    struct spec_failover failover = {
+        .is_in_mix =
+            mix_has_action(build, group, SPEC_ACTION_KILL) && !mix_skips(build, "kill-leader"),
+        .may_be_hasty = mix_has_action(build, group, SPEC_ACTION_PARTITION) &&
+                        !mix_skips(build, "partition-leader") &&
+                        !mix_skips(build, SPEC_FAILOVER_HASTY),
+        .write_copies = (uint32_t)view_number(model, "writeCopies", 0)};
     if (view_has(model, "failover") || spec_has_check(build->spec, SPEC_FAILOVER_CHECK)) {
         failover.promise =
             view_number(model, "failover", 1) == 1 ? SPEC_PROMISE_GIVEN : SPEC_PROMISE_DECLINED;

@@ -80,7 +80,7 @@ static void read_message(struct build *build, struct view view, struct spec_faul
         }
     }
     event->peers = read_peers(build, when);
-    check_programs(build, view, event->is_every_step ? "crashAt" : "when", &event->selector);
+    check_programs(build, view, event->is_numbered ? "crashAt" : "when", &event->selector);
     for (uint32_t i = 0; i < ARRAY_COUNT(links); i++) {
         if (fault->action == SPEC_ACTION_RESET && view_has(view, links[i])) {
             build_complain(

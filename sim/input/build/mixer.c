@@ -39,6 +39,15 @@ static void choose(const char *keys, uint32_t variant, struct text *out)
     }
 }
 
+/* The value of "^20", "&20" or "/20". */
+static int64_t part_of_period(const struct mixer *mixer, char sign, int64_t percent)
+{
+    const int64_t parts = sign == '/' ? mixer->build->spec->node_count : 1;
+    const int64_t us =
+        (mixer->quiet_from_ns - mixer->from_ns) / NS_PER_US * percent / PERCENT / parts;
+    return (us * NS_PER_US) + (sign == '^' ? mixer->from_ns : 0);
+}
+
 static void add_keys(const struct mixer *mixer, const struct draft *draft, uint32_t variant,
                      struct text *out)
 {
@@ -58,6 +67,9 @@ static void add_keys(const struct mixer *mixer, const struct draft *draft, uint3
         } else if (*at == '~') {
             const int64_t span_us = (mixer->quiet_from_ns - mixer->from_ns) / NS_PER_US;
             add_duration(out, span_us / strtol(at + 1, &end, 10) * NS_PER_US);
+            at = end - 1;
+        } else if (*at == '^' || *at == '&' || *at == '/') {
+            add_duration(out, part_of_period(mixer, *at, strtol(at + 1, &end, 10)));
             at = end - 1;
         } else if (*at != '$') {
             text_add_bytes(out, at, 1);
@@ -92,11 +104,14 @@ static void add_schedule(const struct mixer *mixer, const struct row *row, uint3
         add_duration(out, mixer->quiet_from_ns - 1);
         return;
     }
-    if (variant == SPEC_MIX_REPEATED) {
-        const int64_t most_wait_ns = min_i64(2 * mixer->timeout_ns * row->every / REPETITION_FACTOR,
-                                             most_ns / NS_PER_US * NS_PER_US);
+    if (variant >= SPEC_MIX_VARIANTS) {
+        const int64_t usual_ns = mixer->timeout_ns * row->every;
+        /* Each lap of a tour has each action, but not more than a few times. */
+        const int64_t wanted_ns = variant == SPEC_MIX_IN_TOUR ? max_i64(usual_ns, most_ns * 3 / 4)
+                                                              : 2 * usual_ns / REPETITION_FACTOR;
+        const int64_t most_wait_ns = min_i64(wanted_ns, most_ns) / NS_PER_US * NS_PER_US;
         text_add(out, ", every: {min: ");
-        add_duration(out, most_wait_ns / 4);
+        add_duration(out, most_wait_ns / (variant == SPEC_MIX_IN_TOUR ? 2 : 4));
         text_add(out, ", max: ");
         add_duration(out, most_wait_ns);
         text_add(out, "}");
@@ -151,7 +166,7 @@ struct spec_mixed *mixer_add_fault(struct mixer *mixer, const struct draft *draf
     mixed->period = draft->row.period;
     mixed->is_action = draft->row.is_action;
     mixed->is_repair = draft->row.is_repair;
-    const uint32_t count = mixed->is_action ? SPEC_MIX_REPEATED + 1 : SPEC_MIX_VARIANTS;
+    const uint32_t count = mixed->is_action ? SPEC_MIX_ACTION_VARIANTS : SPEC_MIX_VARIANTS;
     for (uint32_t i = 0; i < count && diag.count + diag.warning_count == 0; i++) {
         mixed->texts[i] = write_variant(mixer, draft, i);
         const struct yaml_node *node =

@@ -17,16 +17,18 @@ enum aim {
     AIM_NEW_LEADER,    /* the node whose election triggers the fault */
     AIM_SOURCE,        /* the node whose I/O triggers the fault */
     AIM_INSTALLER,     /* the node that starts to install a snapshot, if its model reports that */
-    AIM_RECEIVER,      /* likewise for a program with the probe snapshot.started */
     AIM_REPLICA,       /* the same node of a replicated group throughout the run */
     AIM_MEMBER,        /* one of spec_mix.replicas */
     AIM_OTHER_MEMBERS, /* those that the first fault of the set has spared */
+    AIM_PRESENT,       /* the programs other than the member that is away in a tour */
     AIM_FOLLOWER,      /* any member in a system without leaders */
     AIM_PEER,          /* a program other than the one whose event triggers the fault */
     AIM_PROGRAM,
-    AIM_STEP,  /* the program whose message triggers the fault */
-    AIM_POD,   /* one that a controller replaces */
-    AIM_MODEL, /* a built-in model or a plugin */
+    AIM_STEP,        /* the program whose message triggers the fault */
+    AIM_POD,         /* one that a controller replaces */
+    AIM_OLD_VERSION, /* a program that declares an upgrade, outside a pod */
+    AIM_OLD_POD,     /* likewise, in a pod that a controller replaces */
+    AIM_MODEL,       /* a built-in model or a plugin */
     AIM_PLUGIN,
     AIM_TCP, /* any node, if the network has connections */
     AIM_LOADS,

@@ -47,23 +47,54 @@ expect 2 @missing-prerequisite -- squall check s.yaml --set "faults=[${errors/io
 
 # -------------------------------------------------------------------------------------------------- operations
 # A kill between the two renames of a compaction breaks the store.
-operations=(--seed '4,8,12,14,18,24,26,29')
-expect_outcome 1 '.findings[0].signature | contains("another generation")' -- search "${operations[@]}" --fail-fast --set system.options.environment.BUG=1
-expect_outcome 0 '.tested[0] | .topic == "operations" and (.text | contains("compact"))' -- search --seed 4,8
+sites=(--seed '4,8,14,18,24,28,34,38,44,48,54,58,64,68,74,78,84,88')
+expect_outcome 1 '.findings[0].signature | contains("another generation")' -- search "${sites[@]}" --fail-fast --set system.options.environment.BUG=1
+expect_outcome 0 '.tested[0] | .topic == "operations" and (.text | contains("compact"))' -- search --seed 12,19
 stored out/s "SELECT $(count ': action compact') = count(*) AND count(*) > 20 AND $(count ' hit: action compact') BETWEEN 3 AND count(*) - 3
     FROM fault WHERE name = 'mix-compact'"
 stored out/s "SELECT min(EXISTS (SELECT 1 FROM fault c WHERE c.run_id = k.run_id AND c.name = 'mix-compact' AND
     k.start_ns - c.start_ns BETWEEN 0 AND 21e7)) FROM fault k WHERE name = 'mix-kill-in-command'"
 stored out/s "SELECT $(count ' ok: action compact') BETWEEN 3 AND $(count ': action compact')"
-expect 0 -- search --seed 4,8 --set 'system.options.commands.compact=": >/tmp/compact; false"'
+expect 0 -- search --seed 12,19 --set 'system.options.commands.compact=": >/tmp/compact; false"'
 snapshot failing-action about '^    operations: '
 stored out/s "SELECT $(count ' ok: action compact') = 0 AND $(count ': action compact') > 0"
-expect 0 '!in-operation' -- drawn 4 --set 'faultMix={skip: [operations]}'
-expect 0 '!in-operation' -- drawn 4 --set system.faultModel.aimsAtStorage=false
+expect 0 '!in-command' -- drawn 12 --set 'faultMix={skip: [operations]}'
+expect 0 '!site-' -- drawn 4 --set system.faultModel.aimsAtStorage=false
 # The seeds of a kind take turns.
 both=(--set 'system.faultModel.tolerates=[kill, full-disk]')
-expect 0 kill-in-operation '!full-disk' -- drawn 4 "${both[@]}"
-expect 0 full-disk-in-operation-restart '!kill' -- drawn 8 "${both[@]}"
+expect 0 kill-in-command '!full-disk' -- drawn 12 "${both[@]}"
+expect 0 full-disk-in-operation-restart '!kill' -- drawn 19 "${both[@]}"
+expect 0 site-kill '!full-disk' -- drawn 4 "${both[@]}"
+expect 0 site-full-disk-restart '!site-kill' -- drawn 8 "${both[@]}"
+# The names of release 0.8.0 turn off the faults that have replaced them.
+for name in sites operations kill-in-operation kill-in-commit kill-in-snapshot away-killed-again away-isolated-again away-emptied-again; do
+    expect 0 '!site-kill' -- drawn 4 --set "faultMix={skip: [$name]}"
+done
+expect 0 '!power-loss' -- drawn 8 --set 'system.faultModel.tolerates=[kill, power-loss]' --set 'faultMix={skip: [power-loss-in-operation]}'
+holds 'the manual gives each seed of each system its kind' python3 - "$root" <<'END'
+import collections, re, sys
+code = collections.defaultdict(set)
+for system, kind, seeds in re.findall(r'^SEEDS\((\w+), (\w+), (.*)\)', open(f'{sys.argv[1]}/sim/spec/mix_seeds.def').read(), re.M):
+    code[system, re.sub('.*_AT_', '', kind)] |= set(map(int, seeds.split(',')))
+manual = {}
+systems = 'SINGLE REPLICATED APPLICATION REPLICATED_SERVICES'.split()
+for kind, cells in re.findall(r'^\| \[?([\w ]+?)(?:\].*?)? \|((?: [\d, –]+ \|){4})$', open(f'{sys.argv[1]}/docs/reference/seeds.md').read(), re.M):
+    for system, cell in zip(systems, cells.split('|')):
+        if seeds := set(map(int, re.findall(r'\d+', cell))):
+            manual[system, kind.upper().replace(' ', '_')] = seeds
+assert code == manual, (code, manual)
+for system in systems:
+    assert sorted(seed for key in code if key[0] == system for seed in code[key]) == list(range(1, 31))
+END
+
+# ---------------------------------------------------------------------------------------------------- upgrades
+upgrade='--set=system.options.upgrade=[python3, -S, ./store.py, new]'
+expect_outcome 0 'any(.faults[]; .action == "upgrade" and .changed == 3)' -- \
+    search --seed 2 "$upgrade" --set system.nodes=3 --set 'system.options.replicas={hold: none}' --set 'faultMix={skip: [kill-many, upgrade-kill]}'
+expect_outcome 1 '.findings[0].check == "process.runs"' -- search --seed 2 '--set=system.options.upgrade=[python3, -S, -c, exit(3)]'
+expect 0 '!mix-upgrade' -- drawn 2
+expect 0 '!mix-upgrade' -- drawn 2 "$upgrade" --set 'faultMix={skip: [upgrades]}'
+expect 0 '!mix-upgrade' -- drawn 2 "$upgrade" --set 'faults=[{name: own, kind: NodeChaos, action: upgrade, at: 5s}]'
 
 # --------------------------------------------------------------------------------------------------- rotations
 three=(--set system.nodes=3 --set client.route=random --set 'system.faultModel.actions=[]' --set 'system.options.replicas={hold: none}')

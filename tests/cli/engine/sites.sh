@@ -1,5 +1,5 @@
 #!/bin/bash
-# `crashAt: every-site`, with a program whose disk calls are known.
+# `crashAt: every-site`, `when.site` and the site seeds of `faultMix`, with a program whose disk calls are known.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
@@ -39,15 +39,47 @@ run()
 counts='[.. | objects | select(.topic? == "sites") | .text][0] | [scan("[0-9]+")]'
 expect_outcome 0 '.faults[0].changed == 8' "$counts == [\"8\", \"8\"]" -- run
 expect 0 -- test "$(rows out/s/results.sqlite 'SELECT group_concat(DISTINCT target) FROM fault')" = n2
-expect_outcome 3 'claim("untested-fault: crash").status == 3' "$counts == [\"5\"]" -- run --seed 1..5 --out few
+expect_outcome 3 'claim("untested-fault: crash").status == 3' "$counts == [\"5\", \"5\"]" -- run --seed 1..5 --out few
 
 bug=(--set system.options.environment.BUG=1 --set faults.crash.action=kill)
-expect_outcome 1 '.failing == 1' ".findings[0].struck | test(\"n2 .* rename 'new-40'.* create 'new-40'\")" -- run "${bug[@]}"
+at_rename="test(\"n2 .* rename 'new-40'.* create 'new-40'\")"
+expect_outcome 1 '.failing == 1' ".findings[0].struck | $at_rename" ".failures[0].struck | $at_rename" -- run "${bug[@]}"
 expect 1 "n2 .* rename 'new-40'" -- squall replay s.yaml --allow-processes --seed 5 "${bug[@]}"
 expect 0 -- squall shrink s.yaml --allow-processes --seed 5 "${bug[@]}" --max-runs 5 -o small.yaml
 expect 1 -- squall run small.yaml --allow-processes
 
 expect 2 @inapplicable-key -- run --set faults.crash.action=pause
 expect 3 -- run --set 'faults.crash.between=[2500ms, 3s]'
+
+# ---------------------------------------------------------------------------------------------- one site
+at()
+{
+    local when=$1
+    shift
+    run --seed 1 --restart --set faults.crash.crashAt=null --set "faults.crash.when={io: '*', $when}" --set 'faults.crash.selector={as: event}' "$@"
+}
+expect_outcome 1 ".failures[0].struck | $at_rename" -- at 'site: 5' "${bug[@]}"
+expect_outcome 0 '.faults[0].changed == 1' -- at 'site: 4' "${bug[@]}"
+expect_outcome 1 -- at 'site: 1, calls: rename' "${bug[@]}"
+expect_outcome 3 '.faults[0].changed == 0' -- at 'site: 13' "${bug[@]}"
+# The first snapshot is written before 1.4 s, and the second one after it.
+expect_outcome 1 '.failures[0].struck | contains("new-80")' -- at 'site: 13, wrapAt: 1400ms' "${bug[@]}"
+# A disk fault hits the very call, which ends this program.
+expect_outcome 1 '.failures[0].struck | contains("fsync '"'new-40'"'")' -- \
+    at 'site: 6' --set faults.crash.kind=IOChaos --set faults.crash.action=fault --set faults.crash.errno=EIO
+expect 2 @conflicting-keys -- at 'site: 5, again: true'
+expect 2 @missing-prerequisite -- at 'wrapAt: 1s'
+
+# ---------------------------------------------------------------------------------------------- site seeds
+mix=(--set 'faults=[]' --set time.limit=6s --set 'faultMix={quiet: 1s}' --set 'system.faultModel={tolerates: [kill], timeout: 100ms}')
+site_seeds=$(for cycle in $(seq 0 30 300); do for seed in 4 8 14 18 24 28; do echo $((cycle + seed)); done; done | paste -sd,)
+expect_outcome 0 "$counts | .[0] == .[1] and (.[0] | tonumber) >= 8" -- run "${mix[@]}" --seed "$site_seeds" --restart
+stored out/s "SELECT count(*) > 40 AND count(DISTINCT run_id) = count(*) FROM fault WHERE name = 'mix-site-kill'"
+expect_outcome 1 '.findings[0].struck | test("site-kill.* rename .new-")' -- \
+    run "${mix[@]}" --seed "$site_seeds" --restart --fail-fast --set system.options.environment.BUG=1
+seed=$(rows out/s/results.sqlite "SELECT min(seed) FROM run WHERE verdict = 'fail'")
+expect 0 -- squall shrink s.yaml --allow-processes --seed "$seed" "${mix[@]}" --set system.options.environment.BUG=1 --max-runs 8 -o mixed.yaml
+expect 1 -- grep -q faultMix mixed.yaml
+expect 1 -- squall run mixed.yaml --allow-processes
 
 finish

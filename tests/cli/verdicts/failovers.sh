@@ -77,4 +77,55 @@ changed='--set=checks=[sometimes: {probe: leader.changed}]'
 expect_outcome 3 -- squall run redis-cluster --allow-processes --recheck 0% --seed 1 "$changed" --set 'faults=[]'
 expect_outcome 0 -- squall run redis-cluster --allow-processes --recheck 0% --seed 1 "$changed" --restart
 
+# ---------------------------------------------------------------------------------------------- right after an action
+# The replica has not heard of its primary's new epoch, and so gets no votes. Redis 7.0 has that bug.
+cp "$root/tests/replicas/redis-cluster/base.yml" s.yaml
+hasty=(--seed '2,10' --set 'faults=[]' --set 'checks=[]' --set 'system.options.commands={bump: redis-cli cluster bumpepoch}'
+    --set 'system.faultModel={timeout: 1s, tolerates: [kill, partition], actions: [{signal: bump, every: 10000}]}')
+calm='failovers, kill-new-leader, partition-new-leader, partition-responses, partition-one-way'
+if redis-server --version | grep -q 'v=7\.0\.'; then
+    expect_outcome 1 "$(fails no-leader)" -- run "${hasty[@]}" --set "faultMix={skip: [$calm]}"
+fi
+expect_outcome 0 '.tested | any(.topic == "failover")' -- run "${hasty[@]}" --set "faultMix={skip: [$calm, failover-after-action]}"
+
+# ---------------------------------------------------------------------------------------------- former leaders
+cp "$root/tests/replicas/etcd/base.yml" s.yaml
+expect_outcome 0 -- run --set faultMix=true --set 'faults=[]' --set time.limit=18s --seed 10
+stored out/etcd-base "SELECT count(*) > 0 AND min(f.target = (SELECT target FROM fault d WHERE d.name = 'mix-depose-killed' AND
+    d.end_ns < f.start_ns ORDER BY d.start_ns DESC)) FROM fault f WHERE name = 'mix-depose-killed-former'"
+
+# n2 leads. It cannot start again once it has led, so only the case that kills it is sure to fail.
+cat >outages.yaml <<'END'
+squall: 2
+name: outages
+time: {warmup: 0s}
+system:
+  groups:
+    - name: db
+      model: process
+      nodes: 3
+      options:
+        protocol: redis
+        requires: {redis-server: redis-server}
+        environment: {BUG: ""}
+        command:
+          - sh
+          - -c
+          - |
+            [ -z "$BUG" ] || [ ! -e led ] || exit 1
+            if [ ${{index}} = 2 ]; then touch led; else set -- --replicaof n2 6379; fi
+            exec redis-server --protected-mode no --hz 1 "$@"
+        ready: {port: 6379}
+        roles: {leader: ':M .* Ready to accept', follower: ':S .* Ready to accept'}
+      faultModel: {failover: true}
+load: {reads: {rate: 2/s, workload: {readProportion: 100%}}}
+outages: {kill: [], partition: [], powerLoss: [], freshPowerLoss: false, minDuration: 2s, maxDuration: 2s, within: 5s}
+seeds: 1..3
+END
+outages() { squall run outages.yaml --allow-processes --restart --recheck 0% "$@"; }
+expect_outcome 0 -- outages
+stored out/outages "SELECT count(*) = 3 AND min(name = 'failover-db' AND target = 'n2') FROM fault"
+expect_outcome 1 '.failing == 3' -- outages --set system.groups.db.options.environment.BUG=1
+expect 2 @inconsistent-values -- outages --set system.groups.db.faultModel.failover=false
+
 finish
