@@ -8,6 +8,7 @@ description: >
   each kill comes after an fsync has started, when all writes are complete.
 labels: {class: durability, tier: server}
 faultMix: false
+disk: null
 faults:
   - {name: crash, kind: NodeChaos, action: kill, when: {io: binlog.*, calls: remove, ignoreFor: 500ms, again: true},
      between: [0s, 8s], duration: 1ms}

@@ -11,6 +11,7 @@ time: {limit: 2s, cpuLimit: 4s}  # a rerun without the restart meets beanstalkd-
 load:
   jobs: {workload: {updateProportion: 100%}}
 faultMix: false
+disk: null
 faults:
   - {name: error, kind: IOChaos, action: fault, methods: [write], at: 100ms, duration: 20ms}
   - {name: restart, kind: NodeChaos, action: kill, at: 1510ms, duration: 1ms}

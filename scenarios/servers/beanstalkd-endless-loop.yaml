@@ -14,6 +14,7 @@ system:
 load:
   jobs: {workload: {recordCount: 1}}
 faultMix: false
+disk: null
 faults:
   - {name: error, kind: IOChaos, action: fault, methods: [write], at: 0s, duration: 200ms}
   - {name: rescue, kind: NodeChaos, action: kill, when: {probe: beanstalkd.loops, count: 100}, duration: 200ms}

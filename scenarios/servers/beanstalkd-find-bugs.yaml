@@ -24,6 +24,7 @@ system:
       options: {protocol: client, requires: {python3: python3}, command: [python3, -S, ./beanstalkd_client.py]}
 load:
   jobs: {rate: 40/s, target: app, workload: {type: queue, recordCount: 10, updateProportion: 50%}}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {quiet: 2s}
 checks:
   - always: {invariant: queue}

@@ -11,6 +11,7 @@ time: {limit: 2s}
 load:
   jobs: {workload: {updateProportion: 100%}}
 faultMix: false
+disk: null
 faults:
   - {name: crash, kind: NodeChaos, action: kill, when: {io: binlog.*, calls: write, count: 3, ignoreFor: 110ms, again: true},
      between: [0s, 1500ms], duration: 1ms}

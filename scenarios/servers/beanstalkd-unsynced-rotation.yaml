@@ -10,7 +10,7 @@ description: >
   the file when it closes it, and the next file's fsync saves that with the last block.
 labels: {class: durability, tier: server}
 time: {limit: 6s}
-disk: {default: {filesystem: btrfs}}
+disk: {varyFilesystem: null, default: {filesystem: btrfs}}
 faultMix: false
 faults:
   - {name: outage, kind: NodeChaos, action: power-loss, unsynced: lost, between: [1s, 5500ms], duration: 1ms,

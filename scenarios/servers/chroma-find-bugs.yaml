@@ -27,6 +27,7 @@ system:
       options: {protocol: client, requires: {python3: python3}, command: [python3, -S, ./chroma_client.py]}
 load:
   writes: {rate: 15/s, target: app, workload: {recordCount: 30, updateProportion: 85%}}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {quiet: 1500ms}
 checks:
   - always: {invariant: no-lost-acked-write}

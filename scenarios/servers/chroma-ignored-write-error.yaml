@@ -10,6 +10,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 3s}
 faultMix: false
+disk: null
 faults:
   - {name: error, kind: IOChaos, action: fault, methods: [write], path: "*/data_level0.bin", at: 500ms, duration: 500ms}
   - {name: restart, kind: NodeChaos, action: kill, gracePeriod: 100ms, at: 2s, duration: 1ms}

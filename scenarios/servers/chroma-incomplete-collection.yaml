@@ -9,6 +9,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 5s}
 faultMix: false
+disk: null
 faults:
   - {name: error, kind: IOChaos, action: fault, methods: [fsync], at: 0s, duration: 300ms}
   - {name: crash, kind: NodeChaos, action: kill, at: 2s, duration: 100ms}

@@ -12,6 +12,7 @@ time: {limit: 2s}
 load:
   writes: {workload: {type: queue, recordCount: 1, updateProportion: 70%}}
 faultMix: false
+disk: null
 faults:  # the error only places the kill just before the map is opened
   - {name: mark, kind: IOChaos, action: fault, methods: [open], path: "*.pickle", when: {io: "*/header.bin"}, between: [1s, 1500ms], duration: 1ms}
   - {name: crash, kind: NodeChaos, action: kill, when: {event: disk-error}, duration: 2ms}

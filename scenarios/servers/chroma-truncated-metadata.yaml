@@ -9,6 +9,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 2s}
 faultMix: false
+disk: null
 faults:
   - {name: crash, kind: NodeChaos, action: kill, when: {io: "*.pickle", calls: truncate}, between: [500ms, 1500ms], duration: 1ms}
 sweep:

@@ -9,6 +9,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 3s}
 faultMix: false
+disk: null
 faults:
   - {name: outage, kind: NodeChaos, action: power-loss, unsynced: lost, at: 1250ms, duration: 1ms}
 sweep:

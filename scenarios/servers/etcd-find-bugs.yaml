@@ -13,8 +13,15 @@ system:
   options:
     connections: 500  # during a load surge, requests pile up at a member that does not respond
     probes: {etcd.defragment: starting (to )?defragment}
+    credentials: {user: root, password: secret}  # the clients log in once authentication is on
+    environment: {LOGIN: --user=root:secret, ETCD_BCRYPT_COST: 4}
+    compare: echo roles; env -i etcdctl $LOGIN role list
+    commands:
+      enable-auth: env -i etcdctl user add root:secret && env -i etcdctl auth enable
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: true
-faults:  # A compaction ends the watches that lag, so half of the seeds have none.
+faults:  # Half of the seeds have each of these. A compaction ends the watches that lag.
+  - {name: enable-auth, kind: AppChaos, signal: enable-auth, at: 0s, swarm: true}
   - {name: no-compactions, kind: LoadChaos, loads: [watches], factor: 0%, at: 0s, duration: 8s, swarm: true}
 load:
   clients: {rate: 15/s, arrivals: poisson, workload: {type: register, recordCount: 3, deletes: 15%}}
@@ -39,6 +46,7 @@ checks:
   - always: {invariant: revisions}
   - always: {invariant: watch}
   - always: {invariant: process.replies}
+  - always: {invariant: process.agrees}
 knownDefects:
   - signature: watch event-out-of-order
     after: snapshot.started
@@ -64,6 +72,9 @@ knownDefects:
   - signature: watch event-before-start
     library: [etcd 3.4.38..3.4.45, etcd 3.5.22..3.5.33, etcd 3.6.2..3.6.14, etcd 3.7.0..3.7.1]
     reason: a new watch reports a later revision than its start, see docs/real-bugs.md
+  - signature: "process.runs * failed to find database snapshot file *"
+    after: node.lost-power
+    reason: etcd issue 22340 on btrfs, see docs/real-bugs.md
   - signature: "process.runs * failed to find database snapshot file *"
     after: etcd.defragment
     library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]

@@ -29,14 +29,20 @@ system:
       snapshot.installed: finished applying incoming snapshot|applied snapshot
       log.truncated: found conflict at index
     reads: primary  # `any` makes reads serializable
-    commands:  # etcdctl rejects some of the server's variables, so `env -i` hides them
-      defragment: etcdctl defrag
-      transfer: env -i etcdctl move-leader $(env -i etcdctl member list | grep ', started' | grep -v ', ${{name}},' | shuf -n1 | cut -d, -f1)
+    commands:  # etcdctl rejects some of the server's variables, so `env -i` hides them. $LOGIN may be --user=NAME:PASSWORD.
+      defragment: etcdctl $LOGIN defrag
+      back-up: env -i etcdctl $LOGIN snapshot save /dev/shm/backup.db
+      transfer: env -i etcdctl $LOGIN move-leader $(env -i etcdctl $LOGIN member list | grep ', started' | grep -v ', ${{name}},' | shuf -n1 | cut -d, -f1)
       # Adds a learner that never starts, or removes it.
       reconfigure: |
-        id=$(env -i etcdctl member list | grep unstarted | cut -d, -f1)
-        [ -z "$id" ] || exec env -i etcdctl member remove $id
-        env -i etcdctl member add new --learner --peer-urls=http://localhost:2390
+        id=$(env -i etcdctl $LOGIN member list | grep unstarted | cut -d, -f1)
+        [ -z "$id" ] || exec env -i etcdctl $LOGIN member remove $id
+        env -i etcdctl $LOGIN member add new --learner --peer-urls=http://localhost:2390
+      # Adds one of two roles with a permission, or deletes it.
+      change-role: |
+        role=role$(shuf -n1 -i1-2)
+        env -i etcdctl $LOGIN role add $role || exec env -i etcdctl $LOGIN role delete $role
+        env -i etcdctl $LOGIN role grant-permission $role read $role
   faultModel:  # what `faultMix: true` may do
     tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address]
     failover: true
@@ -50,7 +56,13 @@ system:
       environment.ETCD_BACKEND_BATCH_INTERVAL: [10ms, 100ms, 10s]
       environment.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: [1, 10, 1000]
       environment.ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL: [100ms, 10m]
-    actions: [{signal: defragment, every: 4}, {signal: transfer, role: leader, every: 20}, {signal: reconfigure, every: 20}]
+      environment.ETCD_EXPERIMENTAL_BACKEND_BBOLT_FREELIST_TYPE: [array, map]
+    actions:
+      - {signal: defragment, every: 4}
+      - {signal: change-role}
+      - {signal: transfer, role: leader, every: 20}
+      - {signal: reconfigure, every: 20}
+      - {signal: back-up, every: 20}
 
 network:
   default: {latency: 500us, jitter: 200us}

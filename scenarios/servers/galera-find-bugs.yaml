@@ -21,6 +21,7 @@ system:
           galera.no-singleton-view: failed to form singleton view
           galera.bad-tc-log: Can't init tc log
     app: {options: {initialCopies: 6}}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: true
 faults: []
 load:

@@ -10,6 +10,7 @@ system:
   settle: 100s  # by then, each node has its list of peers on disk
   groups:
     garage: {host: {restart: {limit: 80, interval: 1h}}, options: {expectedExit: {after: disk-error}}}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: true
 faults: []
 seeds: 1..1

@@ -15,6 +15,7 @@ system:
         compare: /usr/bin/python3 ./mongodb_admin.py dump
         probes:
           mongodb.short-journal: 'WiredTigerLog.*failed to read 128 bytes at offset 128'
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: true
 faults: []
 load:

@@ -8,6 +8,7 @@ description: >
   with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {warmup: 4s, limit: 60s}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: true
 faults: []
 # Load surges start further client processes, which must not hang while no server responds.

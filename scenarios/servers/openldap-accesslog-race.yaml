@@ -13,6 +13,7 @@ system:
     ldap: {options: {environment: {LOG: accesslog}}}
 load: {writes: {rate: 60/s, arrivals: poisson, workload: {recordCount: 3, updateProportion: 50%}}}
 faultMix: false
+disk: null
 knownDefects: []
 checks:
   - always:

@@ -20,6 +20,7 @@ system:
             change 'modify\nreplace: description\ndescription: changed'
 load: {writes: {rate: 2/s}}
 faultMix: false
+disk: null
 knownDefects: []
 faults:
   - {name: slow, kind: IOChaos, action: latency, methods: [fsync], delay: 100ms, selector: {node: ldap-1}, at: 2100ms, duration: 300ms}

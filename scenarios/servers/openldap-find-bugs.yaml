@@ -95,6 +95,7 @@ system:
 load:
   writes: {rate: 15/s, target: app, workload: {recordCount: 20, updateProportion: 85%}}
 
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {quiet: 1s}
 
 checks:

@@ -13,6 +13,7 @@ system:
     ldap: {options: {environment: {PROVIDERS: "ldap-1,ldap-2"}}}
     app: {options: {environment: {PROVIDERS: "ldap-1,ldap-2"}}}
 faultMix: false
+disk: null
 knownDefects: []
 faults:
   - {name: stop, kind: NodeChaos, action: kill, gracePeriod: 1s, selector: {node: ldap-2}, at: 3s, duration: 900ms}

@@ -14,6 +14,7 @@ system:
     app: {options: {environment: {PROVIDERS: "ldap-1,ldap-2"}}}
 load: {writes: {workload: {recordCount: 100}}}
 faultMix: false
+disk: null
 knownDefects: []
 faults:
   - {name: stop, kind: NodeChaos, action: kill, gracePeriod: 1s, selector: {node: ldap-2}, at: 1500ms, duration: 800ms}

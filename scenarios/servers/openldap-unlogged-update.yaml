@@ -13,6 +13,7 @@ system:
     ldap: {options: {environment: {LOG: accesslog}}}
 load: {writes: {workload: {recordCount: 200}}}
 faultMix: false
+disk: null
 knownDefects: []
 faults:
   - {name: crash, kind: NodeChaos, action: kill, selector: {node: ldap-1}, between: [1500ms, 3s], duration: 100ms,

@@ -18,6 +18,7 @@ system:
     app: {options: {environment: {PROVIDERS: "ldap-1,ldap-2,ldap-3"}}}
 load: {writes: {rate: 40/s, workload: {recordCount: 200}}}
 faultMix: false
+disk: null
 knownDefects: []
 faults:
   - {name: stop, kind: NodeChaos, action: kill, gracePeriod: 1s, selector: {node: ldap-2}, at: 2500ms, duration: 1500ms}

@@ -11,15 +11,20 @@ time: {limit: 6s}
 system:
   groups:
     db:
+      nodes: 3
+      faultModel:
+        options:
+          environment.synchronous_standby_names: ["", ANY 1 (*)]
       options:
         # Acts as an operator would. With "", the known bug below stops the primary in about one
         # run of six. Such a run tests nothing more, and its final reads wait for a minute.
-        environment: {REMOVE_EMPTY_LOCK: "yes", CLONE: "yes"}
+        environment: {REMOVE_EMPTY_LOCK: "yes", CLONE: "yes", synchronous_standby_names: null}
         probes:
           postgres.empty-lock-file: "removed '.*/postmaster.pid'"
           snapshot.started: initiating base backup
           snapshot.installed: base backup completed
     app: {options: {copies: 0}}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {skip: [load-surge-new-leader]}  # it would start 40 client processes at the same time
 faults: []
 load:

@@ -98,6 +98,9 @@ system:
           environment.wal_sync_method: [fdatasync, fsync, open_datasync]
           environment.commit_delay: [0, 2000]
           environment.commit_siblings: 0
+          environment.hot_standby_feedback: ["off", "on"]
+          environment.wal_level: [replica, logical]
+          environment.wal_recycle: ["on", "off"]
         actions: [{signal: checkpoint, every: 3}, {signal: vacuum, role: leader, every: 4}, {signal: rewrite, role: leader}]
 
     - name: app

@@ -14,6 +14,7 @@ system:
       options:
         probes:
           rabbitmq.feature-flags-crash: rabbit_feature_flags:merge_feature_flags_from_unknown_apps/1
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 # These faults restart a node again and again during its start, which takes minutes of CPU time.
 faultMix: {skip: [kill-in-recovery, power-loss-in-recovery, kill-in-write, power-loss-in-fsync]}
 faults: []

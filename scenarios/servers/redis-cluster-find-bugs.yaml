@@ -9,6 +9,7 @@ description: >
 labels: {class: replication, tier: server}
 time: {limit: 24s}
 client: {callers: count}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: true
 faults:
   # An operator closes the slots that an interrupted migration has left open.
@@ -23,16 +24,18 @@ load:
 system:
   groups:
     redis:
+      nodes: 7  # one primary has two replicas
       options:
         wait: 1
         environment: {APPENDONLY: "yes"}
         ready:  # without the sync, a power loss can turn a replica back into a primary without slots
-          command: redis-cli cluster nodes | grep -c slave | grep -qx $((${{size}} / 2)) && ! redis-cli info replication | grep -q link_status:down && sync
+          command: redis-cli cluster nodes | grep -c slave | grep -qx $((${{size}} - ${{size}} / 2)) && ! redis-cli info replication | grep -q link_status:down && sync
         probes:
           redis.address-updated: Address updated for node
           redis.slot-imported: configEpoch updated after importing slot
           redis.new-primary: 'Failover election won|:M .* Ready to accept'
           redis.inherited-open-slot: inherited an open slot
+          redis.stale-epoch: 'Failover auth denied .* slot [0-9]+ epoch .* > reqEpoch'
         commands:
           inspect: |
             redis-cli function list | grep -q open_slot || exit 0
@@ -41,7 +44,10 @@ checks:
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.replies}
   - always: {name: cluster-is-up, at: 18s, command: redis-cli -r 4 -i 1 cluster info | grep -m1 state:ok}
+  - always: {name: no-chain, command: "! redis-cli info replication | tr -d '\\r\\n' | grep 'role:slave.*connected_slaves:[1-9]'"}
 knownDefects:
+  - {signature: fails-over no-leader, after: redis.stale-epoch, library: redis-server ..8.8,
+     reason: a replica that has missed its primary's new epoch gets no votes (Valkey issue 2169)}
   - {signature: process.values, after: node.lost-power, library: redis-server ..7.0,
      reason: "the log has no checksums, see docs/real-bugs.md"}
   - {signature: no-lost-acked-write, after: redis.inherited-open-slot, library: redis-server ..7.0,

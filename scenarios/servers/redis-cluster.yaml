@@ -35,10 +35,10 @@ system:
           - |
             [ ${{index}} != 1 ] || [ -e nodes.conf ] ||
               (sleep 0.1; redis-cli --cluster create ${{nodes "{address}:6379" " "}} --cluster-replicas 1 --cluster-yes) &
-            exec redis-server redis.conf --appendonly $APPENDONLY $OPTIONS
+            exec redis-server redis.conf --appendonly $APPENDONLY $OPTIONS $TUNING
         ready:  # each primary has a replica, and this node knows them all
           log: ['Cluster state changed: ok']
-          command: redis-cli cluster nodes | grep -c slave | grep -qx $((${{size}} / 2)) && ! redis-cli info replication | grep -q link_status:down
+          command: redis-cli cluster nodes | grep -c slave | grep -qx $((${{size}} - ${{size}} / 2)) && ! redis-cli info replication | grep -q link_status:down
         readyAfterRestart: {port: 6379}
         probes:
           snapshot.started: Full resync from
@@ -51,7 +51,19 @@ system:
           snapshot: redis-cli -e bgsave && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 rdb_bgsave_in_progress:0
           rewrite: redis-cli -e bgrewriteaof && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 aof_rewrite_in_progress:0
           migrate: sh ./redis_migrate_slot.sh 0.3
-          repair: echo yes | timeout 2 redis-cli --cluster fix ${{address}}:6379
+          # A migration raises an epoch in the same way. That is safe only if the other primaries hear of it.
+          bump-epoch: |
+            for peer in $(redis-cli cluster nodes | sed -n 's/^[^ ]* \([^:]*\):[^ ]* master.*/\1/p'); do
+              timeout 0.05 redis-cli -h $peer ping || exit
+            done
+            redis-cli -e cluster bumpepoch
+          # A replica follows another primary, if its own has a second one.
+          move: |
+            nodes=$(redis-cli cluster nodes)
+            own=$(echo "$nodes" | grep myself,slave | cut -d' ' -f4)
+            [ "$(echo "$nodes" | grep -c " slave $own ")" -gt 0 ] || exit 0
+            redis-cli -e cluster replicate $(echo "$nodes" | grep ' master .* connected [0-9]' | grep -v "^$own" | shuf -n1 | cut -c1-40)
+          repair: echo yes | timeout 2 redis-cli --cluster fix ${{address}}:6379 --cluster-replace
       faultModel:  # for `faultMix: true`
         tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address]
         failover: true
@@ -63,9 +75,15 @@ system:
             - --repl-backlog-size 16kb --auto-aof-rewrite-min-size 64kb
             - --repl-backlog-size 16kb --repl-diskless-sync no
             - --repl-backlog-size 16kb --repl-diskless-load swapdb
+          environment.TUNING:
+            - --aof-use-rdb-preamble yes
+            - --aof-use-rdb-preamble no --lazyfree-lazy-user-del yes --replica-lazy-flush yes
+            - --masteruser replica --masterauth secret --user replica on >secret +psync +replconf +ping
         actions:
           - {signal: failover, role: follower, every: 5}
+          - {signal: bump-epoch, role: leader, every: 20}
           - {signal: migrate, role: leader}
+          - {signal: move, role: follower, every: 5}
           - {signal: snapshot}
           - {signal: rewrite, every: 5}
 

@@ -9,6 +9,7 @@ description: >
 labels: {class: replication, tier: server}
 # A write needs every member, so few succeed among the faults. Those begin after the warm-up.
 time: {warmup: 3s, limit: 24s}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {skip: [load-surge-new-leader]}  # it would start 40 client processes at the same time
 faults: []
 load:

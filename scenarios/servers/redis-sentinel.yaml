@@ -31,7 +31,7 @@ system:
           - -c
           - |
             [ ${{index}} = 1 ] || grep -q REWRITE redis.conf || set -- --replicaof redis-1 6379
-            exec redis-server redis.conf --appendonly $APPENDONLY $OPTIONS "$@"
+            exec redis-server redis.conf --appendonly $APPENDONLY $OPTIONS $TUNING "$@"
         ready: {port: 6379}
         probes: {snapshot.started: Full resync from, snapshot.installed: 'REPLICA sync: Finished with success'}
         roles: {leader: [':M .* Ready to accept', (MASTER|PRIMARY) MODE enabled], follower: '^[0-9]+:S '}
@@ -49,6 +49,9 @@ system:
             - --repl-backlog-size 16kb --auto-aof-rewrite-min-size 64kb
             - --repl-backlog-size 16kb --repl-diskless-sync no
             - --repl-backlog-size 16kb --repl-diskless-load swapdb
+          environment.TUNING:
+            - --aof-use-rdb-preamble yes
+            - --aof-use-rdb-preamble no --lazyfree-lazy-user-del yes --replica-lazy-flush yes
         actions: [{signal: snapshot}, {signal: rewrite, every: 5}]
 
     - name: sentinel

@@ -15,6 +15,7 @@ system:
 load:
   files: {rate: 30/s, workload: {recordCount: 100}}
 client: {route: random}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {quiet: 500ms, skip: [kill-at-step, power-loss-at-step]}  # the master takes no part in a write
 faults: []
 knownDefects:

@@ -8,6 +8,7 @@ description: >
   with `--seed 1..1000 --time-budget 20m --min-runs 30`.
 labels: {class: replication, tier: server}
 time: {limit: 18s}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: true
 faults: []
 load:

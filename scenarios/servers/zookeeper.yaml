@@ -69,6 +69,7 @@ system:
             - -Dzookeeper.snapCount=100000
             - -Dzookeeper.snapCount=20
             - -Dzookeeper.snapCount=20 -Dzookeeper.forceSnapshotSync=true
+            - -Dzookeeper.txnLogSizeLimitInKb=1 -Dzookeeper.learner.asyncSending=true
         actions: [{signal: reconfigure}]
 
     - name: app

@@ -10,6 +10,8 @@ time: {warmup: 500ms, limit: 15s}
 
 system: {model: raft, nodes: 3}  # to test your own store, use `model: ./store.so`
 
+disk: {varyFilesystem: [ext4, xfs, btrfs]}  # the seeds take turns with these
+
 # To leave something out, write for example `faultMix: {skip: [malloc, membership]}`.
 # `squall explain system.faultModel` shows how to declare what your own system tolerates.
 faultMix: true

@@ -4,6 +4,7 @@ extends: pysyncobj-find-bugs.yaml
 name: pysyncobj-202
 description: A node forgets its term at a restart, so a stale member can win an election.
 faultMix: false
+disk: null
 faults:
   - {name: away, kind: NodeChaos, action: kill, every: 3000ms, duration: 2999ms, between: [2s, 16s]}
   - {name: rest, kind: NodeChaos, action: kill, mode: all, every: {mean: 4000ms, distribution: exponential}, duration: 100ms, between: [2s, 16s]}

@@ -23,6 +23,7 @@ load:
       - {method: PUT, path: "/{key}/{value}", operation: write, weight: 4}
       - {path: "/{key}", operation: read}
 client: {route: random, timeout: 1s}
+disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {skip: [power-loss]}  # the library does not sync its journal
 checks:
   - always: {invariant: no-lost-acked-write}
