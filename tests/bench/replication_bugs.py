@@ -40,6 +40,7 @@ class Bug(NamedTuple):
     signature: str
     version: str = ''
     control: str | list[str] = []
+    upgrades: bool = False
     needs: Sequence[str] = ()
     without: Sequence[str] = ()
     log: str = ''
@@ -62,8 +63,8 @@ def scenario(name: str) -> str:
     return next(str(path) for path in (directory / f'{name}.yaml' for directory in directories) if path.exists())
 
 
-def options_of(variant: str | list[str]) -> list[str]:
-    """Takes settings, or a package, which it installs."""
+def options_of(variant: str | list[str], upgrades: bool = False) -> list[str]:
+    """Takes settings, or a package, which it installs. Only Redis Cluster has an upgrade."""
     if isinstance(variant, list) or not variant:
         return [f'--set={setting}' for setting in variant]
     prefix = ROOT / 'build/versions' / variant.replace('=', '-')
@@ -73,13 +74,16 @@ def options_of(variant: str | list[str]) -> list[str]:
                            check=True, capture_output=True)
     except (OSError, subprocess.CalledProcessError) as error:
         raise Unavailable(f'{variant} needs micromamba and conda-forge') from error
+    if upgrades:
+        command = f'exec {prefix.resolve()}/bin/redis-server redis.conf --appendonly $APPENDONLY $OPTIONS $TUNING'
+        return [f'--set=system.groups.redis.options.upgrade=[sh, -c, "{command}"]']
     return [f'--set=system.programPath={prefix}/bin']
 
 
 class Campaign:
-    def __init__(self, name: str, variant: str | list[str], out: Path) -> None:
-        self.out = out / re.sub(r'\W+', '-', f'{name} {variant}')[:100].strip('-')
-        self.arguments = [scenario(name), '--allow-processes', f'--out={self.out}', *options_of(variant)]
+    def __init__(self, name: str, variant: str | list[str], out: Path, upgrades: bool) -> None:
+        self.out = out / re.sub(r'\W+', '-', f'{name} {"to" * upgrades} {variant}')[:100].strip('-')
+        self.arguments = [scenario(name), '--allow-processes', f'--out={self.out}', *options_of(variant, upgrades)]
 
     def squall(self, command: str, *options: str) -> subprocess.CompletedProcess[str]:
         done = subprocess.run([SQUALL, command, *self.arguments, *options],
@@ -142,9 +146,9 @@ def search(campaign: Campaign, bugs: list[Bug]) -> int:
 
 def prove(bug: Bug, out: Path) -> bool:
     """A shipped scenario has its control in a sweep, and passes if only the expected configuration fails."""
-    buggy = Campaign(bug.name, bug.version, out)
+    buggy = Campaign(bug.name, bug.version, out, bug.upgrades)
     buggy.record()
-    control = Campaign(bug.name, bug.control, out) if bug.control else buggy
+    control = Campaign(bug.name, bug.control, out, bug.upgrades) if bug.control else buggy
     if bug.control and isinstance(bug.control, list):
         control.arguments += options_of(bug.version)
     signatures = {failure.signature for failure in buggy.failures()}
@@ -161,14 +165,14 @@ def run_set(bugs: list[Bug], out: Path) -> str:
     for bug in bugs:
         version = bug.control if RUN == 'control' else bug.version
         if isinstance(version, str):
-            groups[bug.search, version].append(bug)
+            groups[bug.search, version, bug.upgrades].append(bug)
     count = tried = 0
-    for (name, version), group in groups.items():
+    for (name, version, upgrades), group in groups.items():
         try:
             if RUN == 'aimed':
                 count += sum(prove(bug, out) for bug in group)
             else:
-                count += search(Campaign(f'{name}-find-bugs', version, out), group)
+                count += search(Campaign(f'{name}-find-bugs', version, out, upgrades), group)
             tried += len(group)
         except Unavailable as error:
             print('not run:', *(bug.name for bug in group), f'({error})')

@@ -3,13 +3,19 @@
 #   search     the scenario NAME-find-bugs
 #   version    a package of conda-forge; default: the installed server
 #   control    such a package, or settings for the aimed scenario; default: a configuration of that scenario's sweep
+#   upgrades   true: the installed server is upgraded to `version` or `control`
 #   signature  a regular expression for the failure's signature
 #   needs      the actions of faults that the run must have had
 #   without    the actions of faults that can cause the same signature through another bug
 #   log        a regular expression for the output of the run until the failure
 design:
   - {name: etcd-10219, search: etcd, version: etcd=3.4.3, control: etcd=3.4.9, signature: state.commit N is out of range}
-  - {name: etcd-11613, search: etcd, version: etcd=3.4.3, control: etcd=3.4.9, signature: process.agrees|replicas-agree different|no-lost-acked-write}
+  - name: etcd-11613
+    search: etcd
+    version: etcd=3.4.3
+    control: etcd=3.4.9
+    signature: process.agrees|replicas-agree different|no-lost-acked-write
+    log: '(?s)^(?!.*enable-auth).*\[defragment\]'  # with authentication, etcd-11651 has the same signatures
   - {name: etcd-15220-early-progress, search: etcd, signature: watch early-progress}
   - {name: etcd-15271-watch-after-snapshot, search: etcd, signature: watch event-out-of-order}
   - {name: etcd-17780-crash-in-compaction, search: etcd, signature: revision-decreased|revision-reused}
@@ -85,3 +91,15 @@ held-out:
   - {name: redis-cluster-1191, search: redis-cluster, control: valkey-server=9.1.0, signature: recovers|cluster-is-up, needs: [wipe]}
   - {name: redis-sentinel-10146, search: redis-sentinel, version: redis-server=6.2.6, control: redis-server=7.2.8, signature: replicas-agree (behind|different)}
   - {name: seaweedfs-8591, search: seaweedfs, version: seaweedfs=4.09, control: seaweedfs=4.18, signature: nil pointer dereference, log: is already compacting}
+
+# The search missed these in a trial of release 0.8.0, and they then guided it.
+field:
+  - name: etcd-11651
+    search: etcd
+    version: etcd=3.4.7
+    control: etcd=3.4.9
+    signature: replicas-agree (behind|different|empty)|no-lost-acked-write|linearizable|revisions
+    log: '(?s)Authentication enabled.*permission of key.*simple token is not.*permission of key'  # a restart applies a grant again
+  # This number is that of Valkey's issue.
+  - {name: redis-cluster-2169, search: redis-cluster, control: valkey-server=9.1.0, signature: fails-over no-leader|recovers, log: 'Failover auth denied .* slot \d+ epoch'}
+  - {name: redis-cluster-12761, search: redis-cluster, upgrades: true, version: redis-server=7.2.3, control: redis-server=7.2.8, signature: cluster config file, without: [power-loss]}
