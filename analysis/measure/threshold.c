@@ -317,6 +317,37 @@ static bool cut(const char *from, const char *until, char *out, size_t size)
     return true;
 }
 
+/* Reports the name that another tool has for a metric. False: it is no such name. */
+static bool report_foreign_metric(const char *name, struct err *err)
+{
+    static const struct {
+        const char *names[7];
+        const char *metric;
+        const char *example;
+    } rows[] = {
+        {{"errorRate", "errors", "error", "failureRate", "successRate", "http_req_failed"},
+         "success",
+         "rate > 99%"},
+        {{"p50", "p95", "p99", "responseTime", "duration", "http_req_duration"},
+         "latency",
+         "p(99) < 200ms"},
+        {{"throughput", "rps", "qps", "tps", "http_reqs"}, "goodput", "rate > 40/s"},
+        {{"uptime", "slo", "sla"}, "availability", "rate > 99%"},
+        {{"rto", "recoveryTime", "timeToRecover", "mttr"}, "recovery", "max < 10s"},
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        for (uint32_t k = 0; rows[i].names[k] != NULL; k++) {
+            if (text_is_same_word(name, rows[i].names[k])) {
+                err_input(err, err_suggest(MISTAKE_UNKNOWN_METRIC, rows[i].metric),
+                          "unknown metric '%s'; write '%s', as in '%s: [%s]'", name, rows[i].metric,
+                          rows[i].metric, rows[i].example);
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static bool parse_metric(const char *name, struct threshold *threshold, struct err *err)
 {
     const char *names[THRESHOLD_METRIC_COUNT];
@@ -334,6 +365,9 @@ static bool parse_metric(const char *name, struct threshold *threshold, struct e
                                                                      : ", ",
                                    names[i], rules[i].tags);
         ASSERT(length < sizeof(all));
+    }
+    if (report_foreign_metric(name, err)) {
+        return false;
     }
     const char *nearest = text_nearest(name, names, THRESHOLD_METRIC_COUNT);
     return nearest != NULL

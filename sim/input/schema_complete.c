@@ -7,6 +7,7 @@
 #include "sim/input/schema_scalar.h"
 
 #include "sim/base/base.h"
+#include "sim/input/guess.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -152,6 +153,27 @@ static const struct yaml_node *join_items(const struct completion *completion,
     return yaml_scalar_new(completion->arena, node->place, text);
 }
 
+/* Reports a scalar among the mappings of a list. Among checks, it is the name of one. */
+static void report_bare_item(const struct completion *completion, const struct schema_key *key,
+                             const struct yaml_node *node, const char *path)
+{
+    const struct schema_key *always = schema_find_key(key->object, "always");
+    struct schema_key own = *key;
+    if (always != NULL) {
+        int64_t number = 0;
+        const bool is_model =
+            schema_read(schema_key_of(always->object, "consistency"), node->text, &number, NULL);
+        own.example = arena_printf(completion->arena, "always: {%s: %.64s}",
+                                   is_model ? "consistency" : "invariant", node->text);
+    } else if (key->example != NULL && key->example[0] == '[') {
+        own.example = arena_strndup(completion->arena, key->example + 1, strlen(key->example) - 2);
+    } else {
+        own.example =
+            arena_printf(completion->arena, "%s: %.64s", key->object->keys[0].name, node->text);
+    }
+    wrong_shape(completion, &own, node, path, "a mapping of keys to values");
+}
+
 /* Items of a sequence; what is wrong is left out. */
 static const struct yaml_node *complete_items(const struct completion *completion,
                                               const struct schema_key *key,
@@ -163,6 +185,9 @@ static const struct yaml_node *complete_items(const struct completion *completio
     bool is_bad = false;
     for (uint32_t index = 0; index < node->count; index++) {
         const char *item_path = arena_printf(completion->arena, "%s[%" PRIu32 "]", path, index);
+        if (key->object != NULL && node->items[index]->kind == YAML_SCALAR) {
+            report_bare_item(completion, key, node->items[index], item_path);
+        }
         const struct yaml_node *item =
             key->object != NULL
                 ? complete_object(completion, key->object, node->items[index], item_path)
@@ -414,21 +439,31 @@ static bool report_colon(const struct completion *completion, const struct schem
     return false;
 }
 
-/* "system.groups" for 'system.groups[0]', as `squall explain` takes it without quotes. */
-static const char *without_places(const struct completion *completion, const char *path)
+/* Names the key to write, or else the command that lists the keys. */
+static void report_unknown(const struct completion *completion, const struct schema_object *object,
+                           const struct yaml_node *key, const char *const *names, const char *path)
 {
-    char *plain = arena_strdup(completion->arena, path);
-    size_t length = 0;
-    for (const char *at = path; *at != '\0'; at++) {
-        at += *at == '[' ? strcspn(at, "]") : 0;
-        if (*at == '\0') {
-            break;
-        }
-        plain[length] = *at;
-        length += *at == ']' ? 0 : 1;
+    struct arena *arena = completion->arena;
+    const char *plain = guess_plain_path(path, arena);
+    const char *inside = path[0] == '\0' ? "" : arena_printf(arena, " in '%s'", path);
+    struct guess guess = guess_term(plain, key->text, arena);
+    const char *nearest = text_nearest(key->text, names, object->key_count);
+    nearest = nearest != NULL ? nearest : schema_meant(object, key->text);
+    nearest = nearest != NULL ? nearest : nearest_below(completion, object, key->text);
+    const bool is_same_key = nearest != NULL && text_is_same_word(key->text, nearest);
+    if (nearest != NULL && (guess.key == NULL || is_same_key)) {
+        guess = (struct guess){nearest, arena_printf(arena, "did you mean '%s'?", nearest)};
     }
-    plain[length] = '\0';
-    return plain;
+    guess = guess.key != NULL ? guess : guess_elsewhere(plain, key->text, arena);
+    if (guess.key != NULL) {
+        diag_error(completion->diag, key->place, key->width,
+                   err_suggest(MISTAKE_UNKNOWN_KEY, guess.key), "unknown key '%s'%s; %s", key->text,
+                   inside, guess.advice);
+    } else {
+        diag_error(completion->diag, key->place, key->width, MISTAKE_UNKNOWN_KEY,
+                   "unknown key '%s'%s: see 'squall explain%s%s'", key->text, inside,
+                   path[0] == '\0' ? "" : " ", plain);
+    }
 }
 
 static bool report_unknown_keys(const struct completion *completion,
@@ -456,20 +491,7 @@ static bool report_unknown_keys(const struct completion *completion,
             (yaml_is_null(node->items[index]) && report_colon(completion, object, key))) {
             continue; /* inherited keys were reported where they are written */
         }
-        const char *nearest = text_nearest(key->text, names, object->key_count);
-        nearest = nearest != NULL ? nearest : schema_meant(object, key->text);
-        nearest = nearest != NULL ? nearest : nearest_below(completion, object, key->text);
-        const char *inside =
-            path[0] == '\0' ? "" : arena_printf(completion->arena, " in '%s'", path);
-        if (nearest != NULL) {
-            diag_error(completion->diag, key->place, key->width,
-                       err_suggest(MISTAKE_UNKNOWN_KEY, nearest),
-                       "unknown key '%s'%s; did you mean '%s'?", key->text, inside, nearest);
-        } else {
-            diag_error(completion->diag, key->place, key->width, MISTAKE_UNKNOWN_KEY,
-                       "unknown key '%s'%s: see 'squall explain%s%s'", key->text, inside,
-                       path[0] == '\0' ? "" : " ", without_places(completion, path));
-        }
+        report_unknown(completion, object, key, names, path);
     }
     return is_fine;
 }

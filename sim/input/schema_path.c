@@ -5,6 +5,7 @@
 #include "sim/input/schema.h"
 
 #include "sim/base/base.h"
+#include "sim/input/guess.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/input/base_groups.h"
@@ -436,6 +437,16 @@ static const struct yaml_node *set_in_object(const struct setting *setting,
     }
     if (key == NULL) {
         const char *meant = schema_meant(object, name);
+        const char *at = strstr(setting->path, name);
+        const char *parent = arena_strndup(setting->arena, setting->path,
+                                           at != NULL ? (size_t)(at - setting->path) : 0);
+        const struct guess guess =
+            guess_term(guess_plain_path(parent, setting->arena), name, setting->arena);
+        if (guess.key != NULL) {
+            err_input(setting->err, err_suggest(MISTAKE_UNKNOWN_KEY, guess.key),
+                      "unknown key '%s' in the path '%s'; %s", name, setting->path, guess.advice);
+            return NULL;
+        }
         return meant != NULL && text_nearest(name, names, object->key_count) == NULL
                    ? unknown_key_of(setting, name, meant)
                    : unknown_name(setting, name, names, object->key_count);

@@ -156,6 +156,7 @@ def check_items(build, squall):
                  targets=(f'{build}/compose-print',))
     yield script('kubernetes/fields', 'tests/kubernetes/fields.py', squall)
     yield script('compose-keys', 'tests/import/compose_keys.py', squall)
+    yield script('guesses', 'tests/keys/guesses.py', squall)
     yield script('image/sources', 'tests/image/sources.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
     yield script('budgets', 'tests/runner/budgets.py', targets=())
