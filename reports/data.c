@@ -15,6 +15,7 @@
 
 #include "analysis/results/boot_rows.h"
 #include "reports/level.h"
+#include "analysis/outcome/action_nouns.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
@@ -367,7 +368,7 @@ struct keeping {
 static bool on_kept(void *context, const struct results_row *row)
 {
     struct keeping *keeping = context;
-    ASSERT(row->count == 6);
+    ASSERT(row->count == 7);
     ASSERT(keeping->count < REPORT_KEPT_MAX);
     keeping->runs[keeping->count++] = (struct report_run){
         .run_id = row->values[0].integer,
@@ -376,6 +377,7 @@ static bool on_kept(void *context, const struct results_row *row)
         .reason = keep(keeping->data, &row->values[3]),
         .sim_ns = row->values[4].integer,
         .failed = row->values[5].integer,
+        .has_known_bug = row->values[6].integer != 0,
     };
     return true;
 }
@@ -409,7 +411,8 @@ static bool load_has_hops(struct report_data *data, struct err *err)
 static bool load_kept(struct report_data *data, struct err *err)
 {
     static const char sql[] =
-        "SELECT r.run_id, r.seed, r.verdict, r.reason, r.sim_ns, r.offered - r.ok FROM run r"
+        "SELECT r.run_id, r.seed, r.verdict, r.reason, r.sim_ns, r.offered - r.ok,"
+        " EXISTS (SELECT 1 FROM violation v WHERE v.run_id = r.run_id AND v.known = 1) FROM run r"
         " WHERE r.cell_id = ?1 AND EXISTS (SELECT 1 FROM window w WHERE w.run_id = r.run_id)"
         " ORDER BY r.seed LIMIT 64";
     static_assert(REPORT_KEPT_MAX == 64, "the LIMIT of the query");
@@ -593,14 +596,19 @@ static bool on_fault(void *context, const struct results_row *row)
     ASSERT(row->count == 6);
     const char *name = values[0].text[0] == '\0' ? values[1].text : values[0].text;
     double start_s = values[4].real / 1e9;
-    if (start_s >= series->end_s) {
+    const bool is_repair = text_glob("mix-*-restart", name) || strcmp(name, "mix-reconnect") == 0;
+    if (start_s >= series->end_s || is_repair) {
         return true;
     }
+    /* The faults of the mix have only numbers as names, so those of one action share a lane. */
+    const char *noun = text_glob("mix-*", name) ? action_noun(values[2].text) : NULL;
+    name = noun != NULL ? noun : name;
     double end_s = values[5].type == RESULTS_NULL ? series->end_s : values[5].real / 1e9;
     struct report_fault fault = {
         .name = arena_strdup(series->arena, name),
         .kind = arena_strdup(series->arena, values[1].text),
         .action = arena_strdup(series->arena, values[2].text),
+        .is_of_mix = noun != NULL,
         .target = arena_strdup(series->arena, values[3].text),
         .start_s = start_s,
         .end_s = end_s < series->end_s ? end_s : series->end_s,
@@ -610,17 +618,18 @@ static bool on_fault(void *context, const struct results_row *row)
     return true;
 }
 
-/* invariant, time */
+/* invariant, time, is known */
 static bool on_violation(void *context, const struct results_row *row)
 {
     struct report_series *series = context;
     const char *check = row->values[0].text;
     const double found_s = row->values[1].real / 1e9;
     series->mark.found_s = fmin(found_s, series->end_s);
-    series->mark.text = strcmp(check, LOST_WRITE) != 0
-                            ? arena_printf(series->arena, "failed: %s", check)
-                        : found_s > series->end_s ? "data loss detected at the end"
-                                                  : "data loss detected";
+    series->mark.text =
+        row->values[2].integer != 0      ? arena_printf(series->arena, "known bug: %s", check)
+        : strcmp(check, LOST_WRITE) != 0 ? arena_printf(series->arena, "failed: %s", check)
+        : found_s > series->end_s        ? "data loss detected at the end"
+                                         : "data loss detected";
     return false;
 }
 
@@ -637,9 +646,9 @@ static bool load_mark(struct report_series *series, const struct report_data *da
                       const struct report_run *run, const char *run_id, struct err *err)
 {
     static const char first[] =
-        "SELECT invariant, sim_ns FROM violation WHERE run_id = ?1 AND known = 0 AND invariant NOT "
-        "IN "
-        "('metastable', 'unstable', 'permanent', 'degraded', 'did-not-recover') ORDER BY ord";
+        "SELECT invariant, sim_ns, known FROM violation WHERE run_id = ?1 AND invariant NOT IN "
+        "('metastable', 'unstable', 'permanent', 'degraded', 'did-not-recover') ORDER BY known, "
+        "ord";
     static const char write[] = "SELECT min(start_ns) FROM story WHERE run_id = ?1 AND kind IN "
                                 "('message', 'operation') AND "
                                 "(SELECT invariant FROM violation WHERE run_id = ?1 AND known = 0 "

@@ -25,6 +25,8 @@ struct report_run {
     const char *reason;
     int64_t sim_ns;
     int64_t failed; /* requests after the warm-up */
+    bool has_known_bug;
+    bool is_replayed; /* by the command that follows the headline */
     bool has_story; /* the events that led to its failure are stored */
 };
 
@@ -106,9 +108,10 @@ struct report_fault {
     const char *target;
     double start_s;
     double end_s;
+    bool is_of_mix; /* its name is the noun of its action */
     uint32_t lane; /* number of the name, in order of first strike */
 };
-/* The first failed check of a run. */
+/* The first failed check of a run, or else its first known bug. */
 struct report_mark {
     const char *text; /* "data loss detected"; NULL: no check failed at a known time */
     double found_s;   /* at most the end of the series; the final read-back comes after it */

@@ -17,6 +17,7 @@
 #include "sim/base/mistakes.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -104,6 +105,36 @@ static void take_cells(struct report_data *data, const struct report_options *op
         }
     }
     map_release(&cells);
+}
+
+/* The first failure of the headline's configuration, preferably the run that its claim names. */
+static const struct outcome_failure *find_replayed(const struct outcome *outcome)
+{
+    const struct outcome_claim *claim = outcome->answer.claim;
+    const struct outcome_failure *first = NULL;
+    for (uint32_t i = 0; i < outcome->failure_count; i++) {
+        const struct outcome_failure *failure = &outcome->failures[i];
+        if (failure->cell != outcome->answer.cell) {
+            continue;
+        }
+        if (claim != NULL && strcmp(failure->replay, claim->replay) == 0) {
+            return failure;
+        }
+        first = first != NULL ? first : failure;
+    }
+    return first;
+}
+
+static void mark_replayed(struct report_data *data, const struct outcome *outcome)
+{
+    const struct outcome_failure *failure = outcome != NULL ? find_replayed(outcome) : NULL;
+    for (uint32_t i = 0; failure != NULL && i < data->cell_count; i++) {
+        const struct report_cell *cell = &data->cells[i];
+        for (uint32_t k = 0; k < cell->kept_count; k++) {
+            cell->kept[k].is_replayed = cell->judged == &outcome->cells[failure->cell] &&
+                                        strtoull(cell->kept[k].seed, NULL, 16) == failure->seed;
+        }
+    }
 }
 
 static bool check_options(const struct report_options *options, struct err *err)
@@ -220,10 +251,13 @@ bool report_write(struct results *results, const struct report_options *options,
         return false;
     }
     take_cells(&data, options);
+    mark_replayed(&data, options->outcome);
     char version[64];
     struct err missing = {0};
     struct plot_context context = {.data = &data,
                                    .outcome = options->outcome,
+                                   .asked = options->asked,
+                                   .is_selected = options->plot != NULL,
                                    .folder = options->folder,
                                    .format = options->format};
     vec_init(&context.figures, sizeof(struct plot_figure), FIGURES_MAX);

@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Derives the limits, validations and words that charts show. */
+ * Derives the verdicts, validations and words that charts show. */
 #include "analysis/answer/chart_facts.h"
 
 #include "analysis/answer/question_build.h"
 #include "analysis/figures/downtime.h"
 #include "analysis/fleet/decompose_store.h"
-#include "analysis/measure/threshold.h"
-#include "analysis/outcome/action_nouns.h"
-#include "sim/base/text.h"
 
 #include <ctype.h>
 #include <math.h>
@@ -34,14 +31,6 @@ size_t chart_finding_length(const char *answer)
         }
     }
     return i;
-}
-
-const char *chart_title(const struct outcome *outcome, struct arena *arena)
-{
-    const char *text =
-        outcome->answer.decision != NULL ? outcome->answer.decision : outcome->answer.text;
-    const size_t length = chart_finding_length(text);
-    return arena_strndup(arena, text, length - (length > 0 && text[length - 1] == '.' ? 1 : 0));
 }
 
 enum chart_verdict chart_verdict_of(const struct question_figure *figure)
@@ -83,28 +72,6 @@ const char *chart_value_text(struct arena *arena, const struct question_metric *
                                : arena_printf(arena, "%.9g", value);
 }
 
-struct chart_limit chart_downtime_limit(const struct outcome *outcome, struct arena *arena)
-{
-    for (uint32_t i = 0; outcome != NULL && i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        struct threshold threshold;
-        struct err err = {0};
-        if (claim->kind == OUTCOME_THRESHOLD && text_glob("downtime{service:*", claim->topic) &&
-            strchr(claim->topic, ',') == NULL &&
-            threshold_parse("downtime", claim->name + strlen(claim->topic) + strlen(": "),
-                            &threshold, &err) &&
-            (threshold.comparison == THRESHOLD_LESS ||
-             threshold.comparison == THRESHOLD_LESS_EQUAL)) {
-            const char *service = strchr(claim->topic, ':') + 1;
-            return (struct chart_limit){threshold.value,
-                                        arena_printf(arena, "threshold (%.*s): %s",
-                                                     (int)strcspn(service, "}"), service,
-                                                     downtime_brief(arena, threshold.value))};
-        }
-    }
-    return (struct chart_limit){0};
-}
-
 static struct question_figure figure_of(struct arena *arena, const struct estimate *estimate,
                                         bool agrees)
 {
@@ -131,12 +98,6 @@ bool chart_validation_of(const struct outcome_decomposition *part, struct arena 
                       validation->agrees),
         .is_adjusted = !validation->is_plain};
     return true;
-}
-
-const char *chart_action_name(const char *action, struct arena *arena)
-{
-    const char *noun = action_noun(action);
-    return noun != NULL ? noun : arena_printf(arena, "%s", action);
 }
 
 const char *chart_percent(struct arena *arena, double fraction)

@@ -9,8 +9,6 @@
 /* The length of the answer's first sentence, which is its finding. A full stop in quotes ends no
  * sentence. */
 size_t chart_finding_length(const char *answer);
-/* The title of the chart that shows the finding, without a full stop. */
-const char *chart_title(const struct outcome *outcome, struct arena *arena);
 
 enum chart_verdict { CHART_USUAL, CHART_OPEN, CHART_FAILED };
 
@@ -24,15 +22,6 @@ bool chart_is_all_or_nothing(const struct question *question, const struct quest
 const char *chart_value_text(struct arena *arena, const struct question_metric *metric,
                              double value);
 
-struct chart_limit {
-    double seconds; /* 0: there is none */
-    const char *text;
-};
-
-/* The first upper limit on the downtime of a service that holds for all configurations. `outcome`
- * may be NULL. */
-struct chart_limit chart_downtime_limit(const struct outcome *outcome, struct arena *arena);
-
 struct chart_validation {
     struct question_figure estimated;
     struct question_figure simulated;
@@ -43,8 +32,6 @@ struct chart_validation {
 bool chart_validation_of(const struct outcome_decomposition *part, struct arena *arena,
                          struct chart_validation *out);
 
-/* "power loss" for "power-loss" */
-const char *chart_action_name(const char *action, struct arena *arena);
 /* "14%", "99.97%" */
 const char *chart_percent(struct arena *arena, double fraction);
 

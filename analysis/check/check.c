@@ -4,6 +4,7 @@
 #include "analysis/check/check.h"
 
 #include "analysis/check/signature.h"
+#include "analysis/history/anomalies.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -121,6 +122,17 @@ static void add_wait(struct text *line, const struct check *check, const struct 
     }
 }
 
+static bool is_cycle(const struct finding *finding)
+{
+    enum anomaly anomaly = ANOMALY_G0;
+    while (anomaly < ANOMALY_COUNT && finding->anomaly != NULL &&
+           strcmp(finding->anomaly, anomaly_name(anomaly)) != 0) {
+        anomaly++;
+    }
+    return finding->anomaly != NULL && anomaly < ANOMALY_COUNT;
+}
+
+/* The operations of a cycle end with the first one again, if the list has room for all of them. */
 void check_conclude(struct check *check, const struct finding *finding)
 {
     struct text line;
@@ -128,11 +140,17 @@ void check_conclude(struct check *check, const struct finding *finding)
     print_line(&line, finding);
     check->comparisons += finding->compared;
     if (finding->verdict == FINDING_VIOLATED) {
+        uint32_t operations[FINDING_OPERATIONS_MAX];
+        uint32_t count = finding->operation_count;
+        memcpy(operations, finding->operations, sizeof(operations));
+        if (count > 1 && count < FINDING_OPERATIONS_MAX && is_cycle(finding)) {
+            operations[count++] = operations[0];
+        }
         const struct check_place place = {.time = time_of(&check->run->op_history, finding),
                                           .event = RESULT_EVENT_NONE,
                                           .node = SQ_NODE_NONE,
-                                          .operations = finding->operations,
-                                          .operation_count = finding->operation_count,
+                                          .operations = operations,
+                                          .operation_count = count,
                                           .other_order = finding->other_order,
                                           .anomaly = finding->anomaly};
         if (finding->lost > 0 && strcmp(finding->anomaly, "lost") == 0) {

@@ -8,6 +8,7 @@
  * An operation whose messages are shown is represented by them: the response gives its outcome. */
 #include "analysis/story/story.h"
 
+#include "analysis/story/relevance.h"
 #include "sim/base/base.h"
 #include "sim/base/secrets.h"
 #include "sim/base/units.h"
@@ -97,6 +98,7 @@ void story_insert(struct story *story, const struct story_event *model, const ch
     struct story_event *event = story_add(story, model->kind, model->who, model->start_ns);
     if (event != NULL) {
         event->is_lost = model->is_lost;
+        event->relevance = model->relevance;
         event->is_pinned = true;
         event->start_order = order;
         event->end_order = order;
@@ -203,6 +205,15 @@ static int by_start(const void *left, const void *right)
     return (one->start_order > other->start_order) - (one->start_order < other->start_order);
 }
 
+static bool needs_lane(const struct story_event *event, uint32_t lane)
+{
+    bool is_needed = event->who == lane || event->whom == lane;
+    for (uint32_t i = 0; i < event->target_count; i++) {
+        is_needed = is_needed || event->targets[i] == lane;
+    }
+    return is_needed;
+}
+
 /* Copies what is marked, with the lanes that it needs, in their order. */
 static void copy(const struct story *whole, const bool *is_chosen, struct story *chosen)
 {
@@ -211,8 +222,7 @@ static void copy(const struct story *whole, const bool *is_chosen, struct story 
     for (uint32_t lane = 0; lane < whole->lanes.count; lane++) {
         bool is_needed = false;
         for (uint32_t i = 0; i < whole->events.count; i++) {
-            const struct story_event *event = story_at(whole, i);
-            is_needed = is_needed || (is_chosen[i] && (event->who == lane || event->whom == lane));
+            is_needed = is_needed || (is_chosen[i] && needs_lane(story_at(whole, i), lane));
         }
         const struct story_lane *from = vec_at(&whole->lanes, lane);
         lanes[lane] =
@@ -221,7 +231,6 @@ static void copy(const struct story *whole, const bool *is_chosen, struct story 
     for (uint32_t i = 0; i < whole->events.count; i++) {
         const struct story_event *event = story_at(whole, i);
         if (!is_chosen[i]) {
-            chosen->left_out[event->kind] += event->weight > STORY_ASIDE ? 1 : 0;
             continue;
         }
         struct story_event *kept = vec_push(&chosen->events);
@@ -229,6 +238,9 @@ static void copy(const struct story *whole, const bool *is_chosen, struct story 
         kept->who = event->who == STORY_NOBODY ? STORY_NOBODY : lanes[event->who];
         kept->whom = event->whom == STORY_NOBODY ? STORY_NOBODY : lanes[event->whom];
         kept->handling = STORY_NOBODY;
+        for (uint32_t k = 0; k < event->target_count; k++) {
+            kept->targets[k] = lanes[event->targets[k]];
+        }
         story_set_text(chosen, kept, story_text(whole, event));
     }
     if (chosen->lanes.count == 0 && chosen->events.count > 0) {
@@ -268,6 +280,8 @@ static void join_operations(struct story *story)
         if (answer != NULL) {
             answer->text = event.text;
             answer->weight = event.weight;
+            answer->relevance = event.relevance;
+            answer->cycle_place = event.cycle_place;
         } else {
             *story_at(story, kept++) = event;
         }
@@ -289,12 +303,31 @@ void story_choose(const struct story *whole, uint32_t most, struct story *chosen
         room -= mark(whole, (enum story_weight)weight, share < room ? share : room, is_chosen);
     }
     for (uint32_t i = 0; i < whole->events.count; i++) {
-        is_chosen[i] = is_chosen[i] || story_at(whole, i)->is_pinned;
+        const struct story_event *event = story_at(whole, i);
+        is_chosen[i] = is_chosen[i] || event->is_pinned;
+        chosen->left_out[event->kind] += !is_chosen[i] && event->weight > STORY_ASIDE ? 1 : 0;
     }
     copy(whole, is_chosen, chosen);
     text_add(&chosen->preface, text_of(&whole->preface));
     text_add(&chosen->explanation, text_of(&whole->explanation));
     join_operations(chosen);
+    relevance_complete(chosen);
+    free(is_chosen);
+}
+
+void story_condense(const struct story *story, struct story *condensed)
+{
+    bool *is_chosen = calloc(story->events.count + 1, sizeof(*is_chosen));
+    ASSERT(is_chosen != NULL);
+    story_clear(condensed);
+    memcpy(condensed->left_out, story->left_out, sizeof(condensed->left_out));
+    for (uint32_t i = 0; i < story->events.count; i++) {
+        is_chosen[i] = story_at(story, i)->relevance != STORY_DETAIL;
+        condensed->left_out[story_at(story, i)->kind] += is_chosen[i] ? 0 : 1;
+    }
+    copy(story, is_chosen, condensed);
+    condensed->withdrawn_by = story->withdrawn_by;
+    condensed->message = story->message;
     free(is_chosen);
 }
 

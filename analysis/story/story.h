@@ -12,10 +12,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define STORY_OPEN       INT64_MAX
-#define STORY_NOBODY     UINT32_MAX
-#define STORY_EVENTS_MAX (UINT32_C(1) << 22)
-#define STORY_NAME_SIZE  64
+#define STORY_OPEN        INT64_MAX
+#define STORY_NOBODY      UINT32_MAX
+#define STORY_EVENTS_MAX  (UINT32_C(1) << 22)
+#define STORY_NAME_SIZE   64
+#define STORY_TARGETS_MAX 3
 
 /* Event kinds and their names in the results file. The names keep their meaning. */
 #define STORY_KIND_MAP(X)                                                                          \
@@ -47,6 +48,13 @@ enum story_weight {
     STORY_WEIGHT_COUNT
 };
 
+/* What a diagram does with an event (relevance.h). Other formats list all events. */
+enum story_relevance {
+    STORY_CONTEXT, /* it is drawn */
+    STORY_PROOF,   /* it is drawn and numbered */
+    STORY_DETAIL,  /* it is only counted */
+};
+
 struct story_event {
     int64_t start_ns;
     int64_t end_ns; /* OPEN: not seen; equal to the start: an instant. Lost message: time of loss */
@@ -54,8 +62,13 @@ struct story_event {
     uint64_t end_order;   /* UINT64_MAX with OPEN */
     enum story_kind kind;
     enum story_weight weight;
-    uint32_t who;       /* lane, or NOBODY */
-    uint32_t whom;      /* MESSAGE: the same */
+    enum story_relevance relevance;
+    uint32_t cycle_place; /* in the cycle of dependencies that is the violation, from 1; 0: none */
+    uint32_t targets[STORY_TARGETS_MAX]; /* FAULT: the lanes of its nodes */
+    uint32_t target_count;               /* 0: it has no node, or too many */
+    bool hits_leader;                    /* its only target was the leader when it began */
+    uint32_t who;                        /* lane, or NOBODY */
+    uint32_t whom;                       /* MESSAGE: the same */
     uint32_t operation; /* id of the client's operation that it is part of, or NOBODY */
     uint32_t handling;  /* MESSAGE: the event that handles it, or NOBODY */
     /* MESSAGE: dropped; LIFE: the node is down; OPERATION: cut off by the run's end; FAULT: reruns
@@ -81,6 +94,7 @@ struct story {
     struct text preface; /* lines that readers need before the events, such as which run it is */
     struct text explanation;  /* of the violation: lines of text. A heading ends with a colon */
     const char *withdrawn_by; /* the doubt about its finding, which the caller sets; NULL: none */
+    const char *message;      /* of its finding, which the caller sets for a diagram; NULL: none */
 };
 
 void story_init(struct story *story);
@@ -93,8 +107,8 @@ uint32_t story_lane_of(struct story *story, const char *name, bool is_client);
  * omitted and returns NULL. */
 struct story_event *story_add(struct story *story, enum story_kind kind, uint32_t who,
                               int64_t at_ns);
-/* Adds a pinned, instantaneous event after the run. Only `kind`, `who`, `start_ns` and `is_lost`
- * are read. */
+/* Adds a pinned, instantaneous event after the run. Only `kind`, `who`, `start_ns`, `is_lost` and
+ * `relevance` are read. */
 void story_insert(struct story *story, const struct story_event *model, const char *text);
 /* Adds a pinned copy of an event of a story with the same lanes. */
 void story_pin(struct story *story, const struct story_event *event, const char *text);
@@ -115,6 +129,8 @@ bool story_kind_find(const char *name, enum story_kind *kind);
 /* Copies the most relevant events and counts the omitted ones. `most` is the approximate number to
  * keep, at most a few dozen for readability. */
 void story_choose(const struct story *whole, uint32_t most, struct story *chosen);
+/* Copies the events that are no details, with the lanes that they need, and counts the others. */
+void story_condense(const struct story *story, struct story *condensed);
 
 /* Assigns slots, counted from 0, to the events of one kind and lane, so that overlapping spans are
  * side by side. `slots` has an entry per event of the story; other entries are unchanged. Returns

@@ -7,6 +7,7 @@
 
 #include "reports/html/canonical.h"
 #include "reports/html/page.h"
+#include "reports/html/svg.h"
 #include "reports/plot/experiment.h"
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
@@ -56,13 +57,7 @@ static const char style[] =
     ".system rect.load{fill:#eaf3fa}.system .name{font-weight:bold}.system .what{fill:#444}\n"
     ".system .fault{fill:#a33a00}.system .call{fill:none;stroke-width:1.5}\n"
     ".system .from{fill:#00507c}.none{color:#666}\n"
-    ".run{max-width:100%;height:auto}.run path{fill:none;stroke-width:1.5}.run .what{fill:#444}\n"
-    ".run .axis{stroke:#444}.run .asked{stroke:#777;stroke-dasharray:3 2}\n"
-    ".run .answered{stroke:#0072b2}.run .shade{fill:#fbebdb}.run .strike{fill:#d98c3f}\n"
-    ".run .fault{fill:#a33a00}.narrow{display:none}.run .control{stroke:#009e73}\n"
-    ".run .slow{stroke:#d55e00}.run .grid{stroke:#e2e2e2;stroke-width:1}\n"
-    ".run path.mark{stroke:#c00000;stroke-width:2}.run text.mark{fill:#c00000;font-weight:bold}\n"
-    ".places .name{font-weight:bold}.places .yes{fill:#0072b2}.places .no{fill:#d55e00}\n"
+    ".narrow{display:none}\n"
     "footer{margin-top:2rem;border-top:1px solid #ccc;font-size:.8rem;color:#444}\n"
     "footer{overflow-wrap:anywhere}\n"
     "@media(max-width:68rem){td.long{min-width:8rem}th,td{padding:.25rem .4rem}}\n"
@@ -76,16 +71,18 @@ static const char style[] =
     ".verdicts td.verdict{flex:1 1 0;min-width:5rem;padding:.3rem .4rem}\n"
     ".verdicts tr{gap:.3rem}.verdicts "
     "td.verdict:before{content:attr(data-head);display:block;color:#333}\n"
-    "td.name,td.long{width:100%}.narrow{display:block}.wide img,.wide .story{display:none}\n"
+    "td.name,td.long{width:100%}.narrow{display:block}.wide{display:none}\n"
     "td.name:before,td.long:before,td.no:before,td.ok:before{content:none!important}td.name{font-"
     "weight:bold}}\n"
-    "@media screen and (max-width:45rem){figure>div{overflow-x:auto}\n"
-    "figure img{max-width:none;width:52rem}figure>div:has(img):before{content:\"scroll sideways "
-    "\\2192\";display:inline-block;width:52rem;font-size:.8rem;color:#555}\n"
-    ".wide figure>div:before{content:none!important}}\n"
-    "@media screen and "
-    "(max-width:45rem){.wide>#plot-latency,.wide>[id^=plot-arms],"
-    ".wide>[id^=plot-timeline]{display:none}}\n"
+    /* One filter darkens all charts and diagrams, and keeps their hues. */
+    "@media screen and (prefers-color-scheme:dark){:root{color-scheme:dark}\n"
+    "body{background:#1a1a1a;color:#e6e6e6}a,summary{color:#8ec2ff}\n"
+    "small,.word,.question,.code,#tested dt,figcaption,footer,.none,td.open{color:#b4b4b4}\n"
+    "td[data-head]:before{color:#a0a0a0}h2,.fold,footer,th,td,tr{border-color:#444}\n"
+    ".outcome,pre,th{background:#2a2a2a}.outcome.good{background:#15291f}\n"
+    ".outcome.bad{background:#33211a}td.ok{color:#5fd3a6}td.no,td.failed{color:#ff9b66}\n"
+    ".verdicts td{border-color:#1a1a1a}.verdicts td.verdict,b[style]{color:#1a1a1a}\n"
+    "img,svg{filter:invert(.9) hue-rotate(180deg)}}\n"
     "@media print{body{max-width:none}figure,tr{break-inside:avoid}}\n";
 
 void html_begin(struct text *text, const char *title, uint32_t refresh_s)
@@ -99,6 +96,7 @@ void html_begin(struct text *text, const char *title, uint32_t refresh_s)
     html_escape(text, title);
     text_add(text, " \xe2\x80\x93 squall report</title>\n<style>\n");
     text_add(text, style);
+    text_add(text, svg_style);
     text_add(text, story_style);
     text_add(text, "</style></head><body>\n<h1>");
     html_escape(text, title);
@@ -267,7 +265,7 @@ bool html_write(struct plot_context *context, const struct html_options *options
     }
     add_foot(&page, options);
     is_fine =
-        is_fine && page.is_whole &&
+        is_fine && page.is_whole && first_picture_write(&page.first, context, err) &&
         report_file_write(context->folder, "index.html", page.text.data, page.text.length, err);
     text_release(&page.text);
     return is_fine;

@@ -88,9 +88,37 @@ static void add_picture(struct page *page, const struct plot_figure *figure)
     text_add(text, "\">");
 }
 
+void page_note_picture(struct page *page, struct first_picture picture)
+{
+    if (page->first.chart == NULL && page->first.diagram == NULL) {
+        page->first = picture;
+    }
+}
+
+void page_figure_or(struct page *page, const struct plot_figure *figure, const struct text *phone,
+                    const char *note)
+{
+    if (phone->length == 0) {
+        page_figure(page, figure);
+        return;
+    }
+    page_note_picture(page,
+                      (struct first_picture){.chart = figure,
+                                             .phone = arena_strdup(page->arena, text_of(phone))});
+    text_printf(&page->text, "<div class=\"%s\">\n%s<p><small>", figure->is_drawn ? "narrow" : "",
+                text_of(phone));
+    html_escape(&page->text, note);
+    /* The small chart of a run has no hops, so a phone also gets the full one. */
+    const bool is_replaced = figure->is_drawn && (figure->run == NULL || !page->data->has_hops);
+    text_printf(&page->text, "</small></p>\n</div><div class=\"%s\">\n", is_replaced ? "wide" : "");
+    page_figure(page, figure);
+    text_add(&page->text, "</div>\n");
+}
+
 void page_figure(struct page *page, const struct plot_figure *figure)
 {
     struct text *text = &page->text;
+    page_note_picture(page, (struct first_picture){.chart = figure});
     text_printf(text, "<figure id=\"plot-%s\"><div>", figure->name);
     add_picture(page, figure);
     text_add(text, "</div><figcaption><b>");

@@ -7,6 +7,7 @@
 
 #include "analysis/outcome/outcome.h"
 #include "reports/html/canonical.h"
+#include "reports/html/first_picture.h"
 #include "reports/html/html.h"
 #include "reports/html/number.h"
 #include "reports/plot/plot.h"
@@ -33,12 +34,14 @@ struct page {
     struct table table;
     const struct plot_figure *shown; /* the timeline that tells most, once it is on the page */
     const struct plot_figure *lead;  /* another chart above the folds, or NULL */
-    bool has_story;                  /* the story of the lead failure is on the page */
-    bool has_experiment;             /* the cells are points of an experiment */
-    bool is_single;                  /* the page has no links to other files */
-    bool is_whole;   /* false: an image could not be read, and `err` has the reason */
-    struct err *err; /* of the whole page */
-    bool has_runs;   /* there are runs for checks to evaluate, not only fleet estimates */
+    struct first_picture first;
+    bool has_figures;    /* bars above the folds have all figures of the answer's table */
+    bool has_story;      /* the story of the lead failure is on the page */
+    bool has_experiment; /* the cells are points of an experiment */
+    bool is_single;      /* the page has no links to other files */
+    bool is_whole;       /* false: an image could not be read, and `err` has the reason */
+    struct err *err;     /* of the whole page */
+    bool has_runs;       /* there are runs for checks to evaluate, not only fleet estimates */
 };
 
 /* Each writes its part of the page, or nothing when it has nothing to show. */
@@ -52,6 +55,8 @@ bool section_lead(struct page *page, struct err *err);
 bool section_experiment(struct page *page, struct err *err);
 bool section_fleet(struct page *page, struct err *err);
 bool section_clients(struct page *page, struct err *err);
+/* The timeline that tells most, or NULL. */
+const struct plot_figure *page_find_timeline(const struct page *page);
 /* Adds the timeline that tells most, without a heading. */
 bool page_timeline(struct page *page, struct err *err);
 /* Adds the table of an outage test and its notes, if there are any. */
@@ -91,6 +96,12 @@ bool page_is_about_answer(const struct page *page, const struct plot_figure *fig
 /* True if the answer is about recovery, or a recovery test ran and the answer has no subject. */
 bool page_asks_recovery(const struct page *page);
 void page_figure(struct page *page, const struct plot_figure *figure);
+/* The same, with an SVG element that replaces the chart on a phone. `phone` may be empty. `note`
+ * follows it. */
+void page_figure_or(struct page *page, const struct plot_figure *figure, const struct text *phone,
+                    const char *note);
+/* Notes a chart or diagram, which counts if it is the first one on the page. */
+void page_note_picture(struct page *page, struct first_picture picture);
 /* The section that shows a figure: an experiment shows single runs as its own. */
 enum plot_section page_section_of(const struct page *page, const struct plot_figure *figure);
 /* Adds all figures of a section. */

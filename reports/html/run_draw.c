@@ -16,7 +16,6 @@
 #define LEFT      56 /* of the lines; their axis is left of them */
 #define TOP       46
 #define BOTTOM    186
-#define LETTER    7 /* approximate width of a character */
 #define LANE      30
 #define LANES_MAX 8
 
@@ -59,7 +58,8 @@ static void add_frame(const struct report_series *series, double top, const char
     add_label(out, "what", 0, BOTTOM + 2, "0");
     add_label(out, "what", LEFT, BOTTOM + 17, "0 s");
     add_label(out, "what", WIDTH / 2 - 16, BOTTOM + 17, "simulated time");
-    add_label(out, "what", WIDTH - 44, BOTTOM + 17, number_seconds(arena, series->end_s));
+    const char *end = number_seconds(arena, series->end_s);
+    add_label(out, "what", WIDTH - 1 - svg_text_width(end, 13), BOTTOM + 17, end);
 }
 
 static void add_line(const struct report_series *series, const struct run_line *line, double top,
@@ -83,7 +83,7 @@ static void add_mark(const struct report_series *series, struct text *out)
 {
     const struct report_mark *mark = &series->mark;
     const double x = x_of(series, mark->found_s);
-    const double width = LETTER * (double)strlen(mark->text);
+    const double width = svg_text_width(mark->text, 13);
     text_printf(out, "<path class=\"mark\" d=\"M%.1f %dV%d\"/>\n", x, TOP - 4, BOTTOM);
     add_label(out, "mark", (uint32_t)fmax(0, fmin(x - width / 2, WIDTH - 1.15 * width)), TOP - 9,
               mark->text);
@@ -99,9 +99,10 @@ static void add_lane(const struct report_series *series, uint32_t lane, uint32_t
         if (fault->lane != lane) {
             continue;
         }
-        name = strcmp(fault->name, fault->action) == 0 || fault->action[0] == '\0'
-                   ? arena_printf(series->arena, "fault: %s", fault->name)
-                   : arena_printf(series->arena, "fault: %s (%s)", fault->name, fault->action);
+        name =
+            strcmp(fault->name, fault->action) == 0 || fault->action[0] == '\0' || fault->is_of_mix
+                ? arena_printf(series->arena, "fault: %s", fault->name)
+                : arena_printf(series->arena, "fault: %s (%s)", fault->name, fault->action);
         const double left = x_of(series, fault->start_s);
         text_printf(out,
                     "<rect class=\"strike\" x=\"%.1f\" y=\"%u\" width=\"%.1f\" height=\"7\"/>\n",
@@ -123,10 +124,10 @@ void run_draw_lines(const struct report_series *series, const struct run_line li
     const double top = plot_ceiling(most);
     const uint32_t lanes = series->lane_count < LANES_MAX ? series->lane_count : LANES_MAX;
     const uint32_t height = BOTTOM + 24 + lanes * LANE;
-    text_printf(out,
-                "<svg class=\"run\" viewBox=\"0 0 %d %u\" width=\"%d\" height=\"%u\" role=\"img\" "
-                "aria-label=\"%s and %s over time\">\n",
-                WIDTH, height, WIDTH, height, lines[0].title, lines[1].title);
+    svg_begin(out, &(struct svg_frame){"run",
+                                       arena_printf(series->arena, "%s and %s over time",
+                                                    lines[0].title, lines[1].title),
+                                       WIDTH, height});
     add_frame(series, top, unit, out);
     for (uint32_t k = 0; k < 2; k++) {
         const uint32_t x = k * (WIDTH / 2 + 8);

@@ -52,25 +52,15 @@ static void add_paragraph(struct page *page, const char *opening, const char *te
     }
 }
 
-/* A sentence tells the control of an expected failure, so its table is folded. */
-static bool has_only_control(const struct outcome *outcome)
-{
-    return outcome->has_expected_failure && outcome->cell_count == 2;
-}
-
 static bool is_outage_test(const struct outcome *outcome)
 {
     return outcome_table_of(outcome, &outages_table)->row_count > 0;
 }
 
-/* A sweep with a failed check has both a chart and a story. One of them has led the page. */
+/* A large sweep with a failed check has opened with its chart. */
 static void add_second_picture(struct page *page)
 {
-    const struct plot_figure *chart = page_find_figure(page, PLOT_ANSWER);
-    if (page->lead == NULL && chart != NULL && chart->is_overview) {
-        page_figure(page, chart);
-        page->lead = chart;
-    } else if (!page->has_story && page_lead_failure(page) != NULL) {
+    if (!page->has_story && page_lead_failure(page) != NULL) {
         page_lead_story(page);
     }
 }
@@ -101,7 +91,7 @@ bool section_answer(struct page *page, struct err *err)
     const char *rest = outcome->answer.text + chart_finding_length(outcome->answer.text);
     add_paragraph(page, "<p class=\"answer\">", rest + strspn(rest, " "));
     page_outages(page);
-    if (!is_outage_test(outcome) && !has_only_control(outcome)) {
+    if (!is_outage_test(outcome) && !page->has_figures) {
         add_table(page);
     }
     if (outcome->downtime_count > 0) {
@@ -118,8 +108,7 @@ bool section_comparison(struct page *page, struct err *err)
 {
     (void)err;
     page_figures(page, PLOT_OF_ANSWER);
-    if (page->outcome != NULL && !is_outage_test(page->outcome) &&
-        has_only_control(page->outcome)) {
+    if (page->outcome != NULL && !is_outage_test(page->outcome) && page->has_figures) {
         add_table(page);
     }
     return true;

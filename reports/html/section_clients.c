@@ -11,21 +11,21 @@
 
 #define BINS_MAX 120 /* points of a line */
 
-/* Prefers the configuration of the answer, then a run that did not pass, then one with a story. */
+/* Prefers the replayed run, the configuration of the answer, a run that did not pass, one with a
+ * story, one with a known bug, and one with failed requests. */
 static int rank_of(const struct page *page, const struct plot_figure *figure)
 {
-    return (page_is_about_answer(page, figure) ? 4 : 0) +
-           (strcmp(figure->run->verdict, "pass") != 0 ? 2 : 0) + (figure->run->has_story ? 1 : 0);
+    const struct report_run *run = figure->run;
+    return (run->is_replayed ? 32 : 0) + (page_is_about_answer(page, figure) ? 16 : 0) +
+           (strcmp(run->verdict, "pass") != 0 ? 8 : 0) + (run->has_story ? 4 : 0) +
+           (run->has_known_bug ? 2 : 0) + (run->failed > 0 ? 1 : 0);
 }
 
-static const struct plot_figure *find_telling(const struct page *page)
+const struct plot_figure *page_find_timeline(const struct page *page)
 {
     const struct plot_figure *best = NULL;
     for (uint32_t i = 0; i < page->context->figures.count; i++) {
         const struct plot_figure *figure = vec_at(&page->context->figures, i);
-        if (strcmp(figure->name, PLOT_PLACES) == 0 && page->data->cell_count > 1) {
-            return figure;
-        }
         if (page_section_of(page, figure) == PLOT_OF_RUN &&
             (best == NULL || rank_of(page, figure) > rank_of(page, best))) {
             best = figure;
@@ -34,51 +34,43 @@ static const struct plot_figure *find_telling(const struct page *page)
     return best;
 }
 
-/* The same, small enough for a phone. */
-static bool draw_small(struct page *page, const struct plot_figure *figure, struct err *err)
+/* The same, small enough for a phone. A run without a load has no goodput to draw. */
+static bool draw_small(struct page *page, const struct plot_figure *figure, struct text *out,
+                       struct err *err)
 {
     if (figure->run == NULL) {
         struct places places;
         if (!places_load(&places, page->data, err)) {
             return false;
         }
-        places_draw(&places, page->arena, &page->text);
+        places_draw(&places, page->arena, out);
         places_release(&places);
-        return true;
+    } else if (figure->cell == NULL || figure->cell->offered > 0) {
+        struct report_series series;
+        if (!report_series_load(&series, page->data, figure->run, BINS_MAX, err)) {
+            return false;
+        }
+        run_draw(&series, out);
+        report_series_release(&series);
     }
-    struct report_series series;
-    if (!report_series_load(&series, page->data, figure->run, BINS_MAX, err)) {
-        return false;
-    }
-    run_draw(&series, &page->text);
-    text_add(&page->text, "<p><small>");
-    html_escape(&page->text, figure->title);
-    text_add(&page->text, ". Shading marks active faults.</small></p>\n");
-    report_series_release(&series);
     return true;
 }
 
 bool page_timeline(struct page *page, struct err *err)
 {
-    const struct plot_figure *figure = find_telling(page);
+    const struct plot_figure *places =
+        page->data->cell_count > 1 ? page_find_figure(page, PLOT_PLACES) : NULL;
+    const struct plot_figure *figure = places != NULL ? places : page_find_timeline(page);
     page->shown = figure;
     if (figure == NULL) {
         return true;
     }
-    if (figure->cell != NULL && figure->cell->offered == 0) { /* there is no goodput to draw */
-        page_figure(page, figure);
-        return true;
-    }
-    text_printf(&page->text, "<div class=\"%s\">\n", figure->is_drawn ? "narrow" : "");
-    if (!draw_small(page, figure, err)) {
-        return false;
-    }
-    /* The small chart has no hops, so a phone also gets the full one. */
-    text_printf(&page->text, "</div><div class=\"%s\">\n",
-                figure->is_drawn && !page->data->has_hops ? "wide" : "");
-    page_figure(page, figure);
-    text_add(&page->text, "</div>\n");
-    return true;
+    struct text small;
+    text_init(&small);
+    const bool is_fine = draw_small(page, figure, &small, err);
+    page_figure_or(page, figure, &small, figure->title);
+    text_release(&small);
+    return is_fine;
 }
 
 bool section_clients(struct page *page, struct err *err)

@@ -8,6 +8,8 @@
 #include "analysis/outcome/findings.h"
 #include "analysis/tables/outages.h"
 #include "analysis/story/moments.h"
+#include "reports/html/figures_draw.h"
+#include "reports/html/svg.h"
 #include "reports/story/write_story.h"
 
 #include <inttypes.h>
@@ -79,8 +81,46 @@ static void add_explanation(struct text *text, const struct text *lines)
     text_release(&line);
 }
 
+/* The diagram as an SVG element. Its title names the run, and `has_figures` puts the figures of all
+ * configurations above that. */
+static const char *draw_story(struct page *page, const struct story *story, enum story_form form,
+                              const char *title, bool has_figures)
+{
+    const uint32_t width = story_width(form);
+    struct text body;
+    struct text whole;
+    text_init(&body);
+    text_init(&whole);
+    uint32_t top = has_figures ? figures_draw(page->context, width, &body) : 0;
+    if (top > 0) {
+        text_printf(&body, "<path class=\"lane\" d=\"M0 %uH%u\"/>\n", top, width);
+        top += 10;
+    }
+    top += 6 + 17 * svg_label_wrap(&body,
+                                   (struct svg_label){"title", title, 0, top + 14, 14, width}, 17);
+    text_printf(&body, "<g transform=\"translate(0 %u)\">\n", top);
+    top += story_draw(story, form, &body);
+    svg_begin(&whole, &(struct svg_frame){"story", STORY_LABEL, width, top});
+    text_printf(&whole, "%s</g></svg>\n", text_of(&body));
+    text_release(&body);
+    return text_finish(&whole, page->arena);
+}
+
+/* True if the story ends in the check's bare name. Other stories quote their own run, which may be
+ * a shortened one. */
+static bool lacks_message(const struct story *story, const struct outcome_failure *failure)
+{
+    bool is_bare = false;
+    for (uint32_t i = 0; i < story->events.count; i++) {
+        const struct story_event *event = story_at(story, i);
+        is_bare |=
+            event->kind == STORY_FINDING && strcmp(story_text(story, event), failure->reason) == 0;
+    }
+    return is_bare && story->preface.length == 0;
+}
+
 /* Adds the events before the failure, if the campaign stored them. */
-static void add_story(struct page *page, const struct outcome_failure *failure)
+static void add_story(struct page *page, const struct outcome_failure *failure, bool has_figures)
 {
     struct text *text = &page->text;
     struct story story;
@@ -90,19 +130,20 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     story_init(&story);
     moments_read(failure->moments, &story);
     story.withdrawn_by = failure->standing.doubt;
-    text_add(text, "<figure><div class=\"wide\">");
-    story_write_svg(&story, STORY_WIDE, text);
-    text_add(text, "</div><div class=\"narrow\">");
-    story_write_svg(&story, STORY_NARROW, text);
-    text_add(text, "</div><figcaption><b>Events before the failure of ");
-    html_escape(text, standing_marked(page->arena, failure->reason, failure->standing));
-    text_add(text, "</b>, ");
-    if (has_cells(page)) {
-        html_escape(text, page_name(page, &page->outcome->cells[failure->cell]));
-        text_add(text, ", ");
-    }
-    text_printf(text, "seed 0x%" PRIx64 ": ", failure->seed);
-    html_escape(text, failure->message);
+    story.message = lacks_message(&story, failure) ? failure->message : NULL;
+    const char *title =
+        arena_printf(page->arena, "Events before the failure of %s (%s%sseed 0x%" PRIx64 ")",
+                     standing_marked(page->arena, failure->reason, failure->standing),
+                     has_cells(page) ? page_name(page, &page->outcome->cells[failure->cell]) : "",
+                     has_cells(page) ? ", " : "", failure->seed);
+    const struct first_picture picture = {
+        .diagram = draw_story(page, &story, STORY_WIDE, title, has_figures),
+        .phone = draw_story(page, &story, STORY_NARROW, title, has_figures)};
+    page_note_picture(page, picture);
+    text_printf(text,
+                "<figure><div class=\"wide\">%s</div><div class=\"narrow\">%s</div><figcaption>",
+                picture.diagram, picture.phone);
+    html_escape(text, story.message == NULL ? failure->message : "");
     add_explanation(text, &story.preface);
     add_explanation(text, &story.explanation);
     text_add(text, "</figcaption></figure>\n");
@@ -136,7 +177,8 @@ const struct outcome_failure *page_lead_failure(const struct page *page)
 void page_lead_story(struct page *page)
 {
     text_add(&page->text, "<section id=\"story\">");
-    add_story(page, page_lead_failure(page));
+    add_story(page, page_lead_failure(page), page->lead == NULL);
+    page->has_figures |= page->lead == NULL && figures_are_whole(page->context);
     text_add(&page->text, "</section>\n");
     page->has_story = true;
 }
@@ -162,7 +204,8 @@ static void add_failures(struct page *page)
     text_add(
         &page->text,
         "<p>Each command reproduces its run exactly and prints the events that led to the failure. "
-        "For a diagram, replace <code>replay</code> with <code>trace --to svg</code>.</p>\n");
+        "That list also has the events that a diagram omits. For a diagram, replace "
+        "<code>replay</code> with <code>trace --to svg</code>.</p>\n");
 }
 
 /* label, reason, message, at_s, command */
@@ -279,7 +322,7 @@ static void add_crossings(struct page *page)
     table_end(page);
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_failure example = outcome_example_of(&outcome->claims[i]);
-        add_story(page, &example);
+        add_story(page, &example, false);
     }
 }
 
@@ -296,7 +339,7 @@ bool section_failures(struct page *page, struct err *err)
     add_failures(page);
     for (uint32_t i = 0; i < page->outcome->failure_count; i++) {
         if (!page->has_story || &page->outcome->failures[i] != page_lead_failure(page)) {
-            add_story(page, &page->outcome->failures[i]);
+            add_story(page, &page->outcome->failures[i], false);
         }
     }
     add_crossings(page);

@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The chart or diagram after the finding. An expected failure shows its events, unless the answer
- * is a decision. Otherwise the curve or grid of a sweep comes first, then the events of a failed
- * check, the goodput with and without the trigger of a recovery test, the measured quantity of a
- * threshold, and at last a timeline. */
+ * The first chart or diagram shows the finding of the headline. A failed check has the diagram of
+ * its events, below the figures of the sweep. A system that does not recover has its goodput over
+ * time. Without a failure, it is the chart of the sweep, the measured quantity of a threshold, or
+ * else the goodput over time. A large sweep always opens with its chart. */
 #include "reports/html/page.h"
 
 #include "analysis/answer/question.h"
+#include "reports/html/figures_draw.h"
+#include "reports/html/outages_draw.h"
 #include "reports/html/run_draw.h"
+#include "reports/html/svg.h"
 #include "reports/level.h"
+#include "reports/plot/limits.h"
+#include "reports/plot/sweep_chart.h"
 #include "sim/base/base.h"
 
 #include <inttypes.h>
@@ -16,6 +21,7 @@
 #include <string.h>
 
 #define BINS_MAX        60  /* points of a line on a phone */
+#define STORY_CELLS_MAX 12  /* whose figures fit above a diagram */
 #define HEALTHY_GOODPUT 0.8 /* of the control run. A chart of that hardly shows a failure. */
 
 const struct plot_figure *page_find_figure(const struct page *page, const char *prefix)
@@ -34,17 +40,41 @@ const struct plot_figure *page_find_figure(const struct page *page, const char *
     return first;
 }
 
-/* Ends the block of the phone's chart of `small`, and adds the full chart for wider screens. */
-static void add_wide(struct page *page, const struct plot_figure *small,
-                     const struct plot_figure *figure)
+/* Adds a chart and the SVG element that replaces it on a phone, which it releases. */
+static void add_with(struct page *page, const struct plot_figure *figure, struct text *small,
+                     const char *note)
 {
-    text_add(&page->text, "<p><small>");
-    html_escape(&page->text, small->title);
-    text_add(&page->text,
-             ". Shading marks active faults.</small></p>\n</div><div class=\"wide\">\n");
-    page_figure(page, figure);
-    text_add(&page->text, "</div>\n");
+    page_figure_or(page, figure, small, note);
     page->lead = figure;
+    text_release(small);
+}
+
+/* Adds a chart, or nothing for NULL. A phone gets bars instead of a sweep's chart. */
+static bool add_lead(struct page *page, const struct plot_figure *figure)
+{
+    struct text small;
+    struct text bars;
+    if (figure == NULL) {
+        return true;
+    }
+    text_init(&small);
+    text_init(&bars);
+    /* A curve of replicas has its own chart, so this name then stands for a validation. */
+    const bool is_answer =
+        strcmp(figure->name, PLOT_ANSWER) == 0 && !page->outcome->answer.data->is_curve;
+    const uint32_t height = is_answer || figure->section == PLOT_OF_FLEET
+                                ? figures_draw(page->context, SVG_PHONE_WIDTH, &bars)
+                                : 0;
+    if (height > 0) {
+        svg_begin(&small, &(struct svg_frame){"run", figure->title, SVG_PHONE_WIDTH, height});
+        text_printf(&small, "%s</svg>\n", text_of(&bars));
+    } else if (strcmp(figure->name, "outages") == 0) {
+        outages_draw(page->outcome, page->arena, &small);
+    }
+    page->has_figures = is_answer && figures_are_whole(page->context);
+    add_with(page, figure, &small, "");
+    text_release(&bars);
+    return true;
 }
 
 /* start, end, goodput */
@@ -97,25 +127,33 @@ static bool add_recovery(struct page *page, const struct plot_figure *figure, st
     const bool is_fine =
         load_goodput(page, figure->run, "control", &series, &lines[0].points, err) &&
         load_goodput(page, figure->run, "trigger", &series, &lines[1].points, err);
-    text_add(&page->text, "<div class=\"narrow\">\n");
-    run_draw_lines(&series, lines, "/s", &page->text);
-    add_wide(page, figure, figure);
+    struct text small;
+    text_init(&small);
+    run_draw_lines(&series, lines, "/s", &small);
+    add_with(page, figure, &small, figure->title);
     vec_release(&lines[0].points);
     vec_release(&lines[1].points);
     report_series_release(&series);
     return is_fine;
 }
 
-static bool add_latency(struct page *page, const struct plot_figure *figure,
-                        const struct plot_figure *timeline, struct err *err)
+/* A phone gets one run instead of the chart. */
+static bool add_with_run(struct page *page, const struct plot_figure *figure,
+                         void (*draw)(const struct report_series *series, struct text *out),
+                         struct err *err)
 {
+    const struct plot_figure *timeline = page_find_timeline(page);
     struct report_series series;
+    struct text small;
+    if (timeline == NULL) {
+        return add_lead(page, figure);
+    }
     if (!report_series_load(&series, page->data, timeline->run, BINS_MAX, err)) {
         return false;
     }
-    text_add(&page->text, "<div class=\"narrow\">\n");
-    run_draw_latency(&series, &page->text);
-    add_wide(page, timeline, figure);
+    text_init(&small);
+    draw(&series, &small);
+    add_with(page, figure, &small, timeline->title);
     report_series_release(&series);
     return true;
 }
@@ -150,12 +188,15 @@ static const struct outcome_claim *first_threshold(const struct outcome *outcome
     return NULL;
 }
 
-/* The chart of estimates. The bars of a validation do not replace a curve. */
+/* The chart of estimates. The bars of a validation do not replace a curve that has a limit. */
 static const struct plot_figure *find_estimates(const struct page *page)
 {
     static const char *const names[] = {"fleet-choice", "fleet-downtime", "fleet-loss"};
     const struct plot_figure *figure = page_find_figure(page, PLOT_ANSWER);
-    figure = figure != NULL && !page->outcome->answer.data->is_curve ? figure : NULL;
+    if (figure != NULL && page->outcome->answer.data->is_curve &&
+        limits_of_downtime(page->context).count > 0) {
+        figure = NULL;
+    }
     for (uint32_t i = 0; i < ARRAY_COUNT(names) && figure == NULL; i++) {
         figure = page_find_figure(page, names[i]);
     }
@@ -181,18 +222,47 @@ static const struct plot_figure *find_measured(const struct page *page)
                : NULL;
 }
 
-static bool add_lead(struct page *page, const struct plot_figure *figure)
+/* The goodput of all configurations, or NULL. */
+static const struct plot_figure *find_goodputs(const struct page *page)
 {
-    if (figure != NULL) {
-        page_figure(page, figure);
+    const struct plot_figure *figure = page_find_figure(page, PLOT_CELLS);
+    return figure != NULL && figure->is_overview ? figure : NULL;
+}
+
+/* False: no chart shows the recovery. */
+static bool add_any_recovery(struct page *page, bool *is_fine, struct err *err)
+{
+    const struct outcome *outcome = page->outcome;
+    const struct plot_figure *chart = page_find_figure(page, PLOT_ANSWER);
+    const struct plot_figure *loop = page_find_figure(page, "loop-");
+    const struct plot_figure *arms = page_find_figure(page, "arms-");
+    const bool has_overview = chart != NULL && chart->is_overview;
+    const bool looks_healthy = outcome->answer.cell != OUTCOME_WHOLE &&
+                               outcome->cells[outcome->answer.cell].arms.goodput > HEALTHY_GOODPUT;
+    if (looks_healthy && loop != NULL && !has_overview) {
+        *is_fine = add_lead(page, loop);
+    } else if (find_goodputs(page) != NULL && !(looks_healthy && has_overview)) {
+        *is_fine = add_with_run(page, find_goodputs(page), run_draw, err);
+    } else if (has_overview) {
+        *is_fine = add_lead(page, chart);
+    } else if (arms != NULL) {
+        *is_fine = add_recovery(page, arms, err);
     }
-    page->lead = figure;
-    return true;
+    return page->lead != NULL || !*is_fine;
+}
+
+/* Equal bars say less than the requests during the faults. */
+static bool compares_nothing(const struct outcome *outcome)
+{
+    const struct question *question = outcome->answer.data;
+    return outcome->cell_count > 1 && outcome->fault_count > 0 && question->metrics != NULL &&
+           question->metrics->is_share && sweep_is_even(question, question->metrics);
 }
 
 bool section_lead(struct page *page, struct err *err)
 {
     const struct outcome *outcome = page->outcome;
+    bool is_fine = true;
     if (page->context->fleet.point_count > 0) {
         return add_lead(page, find_estimates(page));
     }
@@ -203,27 +273,22 @@ bool section_lead(struct page *page, struct err *err)
         return add_lead(page, page_find_figure(page, "outages"));
     }
     const struct plot_figure *chart = page_find_figure(page, PLOT_ANSWER);
-    const bool has_overview = chart != NULL && chart->is_overview;
-    const bool is_reproduction = outcome->has_expected_failure && outcome->answer.decision == NULL;
-    if (page_lead_failure(page) != NULL && (is_reproduction || !has_overview)) {
+    if (page_lead_failure(page) != NULL &&
+        (outcome->cell_count <= STORY_CELLS_MAX || chart == NULL)) {
         page_lead_story(page);
         return true;
     }
-    if (has_overview) {
-        return add_lead(page, chart);
+    if (page_asks_recovery(page) && add_any_recovery(page, &is_fine, err)) {
+        return is_fine;
     }
-    const bool looks_healthy = outcome->answer.cell != OUTCOME_WHOLE &&
-                               outcome->cells[outcome->answer.cell].arms.goodput > HEALTHY_GOODPUT;
-    if (page_asks_recovery(page) && looks_healthy && page_find_figure(page, "loop-") != NULL) {
-        return add_lead(page, page_find_figure(page, "loop-"));
+    const bool is_even = compares_nothing(outcome) && find_goodputs(page) != NULL;
+    const struct plot_figure *figure = is_even ? NULL : find_measured(page);
+    if (figure != NULL && strcmp(figure->name, "latency") == 0) {
+        return add_with_run(page, figure, run_draw_latency, err);
     }
-    if (page_asks_recovery(page) && page_find_figure(page, "arms-") != NULL) {
-        return add_recovery(page, page_find_figure(page, "arms-"), err);
-    }
-    const struct plot_figure *figure = find_measured(page);
-    const struct plot_figure *timeline = page_find_figure(page, "timeline-");
-    if (figure != NULL && strcmp(figure->name, "latency") == 0 && timeline != NULL) {
-        return add_latency(page, figure, timeline, err);
+    if (figure == NULL && find_goodputs(page) != NULL && (is_even || outcome_is_clean(outcome)) &&
+        page_find_figure(page, PLOT_PLACES) == NULL) {
+        return add_with_run(page, find_goodputs(page), run_draw, err);
     }
     return figure != NULL ? add_lead(page, figure) : page_timeline(page, err);
 }

@@ -6,6 +6,7 @@
 #include "reports/html/page.h"
 
 #include "analysis/answer/chart_facts.h"
+#include "analysis/outcome/reach.h"
 #include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -175,9 +176,16 @@ static void add_expectation(struct page *page)
     }
 }
 
-/* One paragraph for each name, which shows the first cell's text. */
+/* The warning about a weak PASS, and one paragraph for each other name, with the first cell's text.
+ */
 static void add_warnings(struct page *page)
 {
+    const struct outcome_reach *reach = page->outcome->reach;
+    if (reach != NULL && reach->warning[0] != '\0') {
+        text_add(&page->text, "<p><b>Warning:</b> ");
+        html_escape(&page->text, reach->warning);
+        text_add(&page->text, "</p>\n");
+    }
     struct map seen;
     map_init(&seen);
     for (uint32_t i = 0; i < page->outcome->claim_count; i++) {

@@ -8,10 +8,10 @@
 
 #define ROWS_OPEN 8 /* the others are in a fold */
 
-static void add_sentence(struct page *page, const char *before, const char *sentence)
+static void add_sentence(struct page *page, const char *sentence)
 {
     if (sentence[0] != '\0') {
-        text_printf(&page->text, "<p>%s", before);
+        text_add(&page->text, "<p>");
         html_escape(&page->text, sentence);
         text_add(&page->text, "</p>\n");
     }
@@ -54,16 +54,15 @@ bool section_reach(struct page *page, struct err *err)
         return true;
     }
     text_add(&page->text, "<h2 id=\"coverage\">Coverage</h2>\n");
-    add_sentence(page, "<b>Warning:</b> ", reach->warning);
-    add_sentence(page, "", reach->events);
-    add_sentence(page, "", reach->novelty_text);
+    add_sentence(page, reach->events);
+    add_sentence(page, reach->novelty_text);
     add_commands(page, reach);
     table_begin(page, "", "coverage probe|#runs that hit it|event");
     page->table.open = ROWS_OPEN;
     add_probes(page, reach, true);
     add_probes(page, reach, false);
     table_end(page);
-    add_sentence(page, "", reach->functions);
+    add_sentence(page, reach->functions);
     table_begin(page, "", "function that no run entered");
     page->table.open = ROWS_OPEN;
     for (uint32_t i = 0; i < reach->functions_missed_count; i++) {

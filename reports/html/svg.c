@@ -8,6 +8,27 @@
 
 #include <string.h>
 
+const char svg_style[] =
+    ".run{max-width:100%;height:auto}.run path{fill:none;stroke-width:1.5}.run .what{fill:#444}\n"
+    ".run .axis{stroke:#444}.run .asked{stroke:#777;stroke-dasharray:3 2}\n"
+    ".run .answered{stroke:#0072b2}.run .shade{fill:#fbebdb}.run .strike{fill:#d98c3f}\n"
+    ".run .fault{fill:#a33a00}.run .control{stroke:#009e73}.run .name{font-weight:bold}\n"
+    ".run .slow{stroke:#d55e00}.run .grid{stroke:#e2e2e2;stroke-width:1}\n"
+    ".run path.mark{stroke:#c00000;stroke-width:2}.run text.mark{fill:#c00000;font-weight:bold}\n"
+    ".places .yes{fill:#0072b2}.places .no{fill:#d55e00}\n"
+    ".figures .title{font-weight:bold}.figures .limit{stroke:#222;stroke-width:1.5;"
+    "stroke-dasharray:5 3}.figures .rule{stroke:#ccc}\n";
+
+void svg_begin(struct text *out, const struct svg_frame *frame)
+{
+    text_printf(out,
+                "<svg class=\"%s\" viewBox=\"0 0 %u %u\" width=\"%u\" height=\"%u\" role=\"img\" "
+                "aria-label=\"",
+                frame->class, frame->width, frame->height, frame->width, frame->height);
+    html_escape(out, frame->label);
+    text_add(out, "\">\n");
+}
+
 /* The width of a character, in hundredths of the font size. */
 static uint32_t character_width(const char *at)
 {
@@ -18,6 +39,15 @@ static uint32_t character_width(const char *at)
            : strchr("iljtfr.,:;'|! ()[]", *at) != NULL ? 36
            : *at >= 'A' && *at <= 'Z'                  ? 74
                                                        : 58;
+}
+
+uint32_t svg_text_width(const char *text, uint32_t size)
+{
+    uint32_t width = 0;
+    for (; *text != '\0'; text += text_character(text) > 0 ? text_character(text) : 1) {
+        width += character_width(text);
+    }
+    return (width * size + 99) / 100;
 }
 
 void svg_label_add(struct text *out, const struct svg_label *label)

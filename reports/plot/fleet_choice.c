@@ -5,11 +5,12 @@
 #include "reports/plot/fleet_curves.h"
 #include "analysis/answer/question.h"
 #include "analysis/figures/downtime.h"
+#include "reports/plot/limits.h"
 
 #include <math.h>
 
 #define WIDTH       960U
-#define HEIGHT      340U
+#define HEIGHT      390U
 #define PANEL_STEP  305U
 #define PANEL_WIDTH 270U
 #define CHANCE_MIN  1e-6 /* smaller ones are drawn at the bottom */
@@ -54,6 +55,11 @@ static double value_of(const struct outcome_downtime *row, enum panel panel,
                : downtime_s_per_year(row->extras[EXTRA_UNAVAILABILITY + access]);
 }
 
+static double height_of(double value, enum panel panel)
+{
+    return panel == LATENCY ? value : log10(fmax(value, panel == LOSS ? CHANCE_MIN : 1e-3));
+}
+
 /* Each point has a label, so the panels need no scale. Returns the range of the heights. */
 static struct interval write_line(struct chart *chart, enum panel panel, enum episode_access access,
                                   struct interval range)
@@ -62,8 +68,7 @@ static struct interval write_line(struct chart *chart, enum panel panel, enum ep
     for (uint32_t i = 0; i < chart->question->position_count; i++) {
         const struct outcome_downtime *row = row_at(chart, i);
         const double value = value_of(row, panel, access);
-        const double height =
-            panel == LATENCY ? value : log10(fmax(value, panel == LOSS ? CHANCE_MIN : 1e-3));
+        const double height = height_of(value, panel);
         text_printf(&chart->csv, "%d,%d,%u,%.9g,%.9g,\"%s\"\n", panel, access, row->replicas, value,
                     height,
                     panel == LOSS ? downtime_loss_text(arena, &row->lost_data)
@@ -88,8 +93,21 @@ static void add_panel(struct chart *chart, enum panel panel)
     for (enum episode_access access = first; access <= last; access++) {
         range = write_line(chart, panel, access, range);
     }
+    const struct limits limits = panel == DOWNTIME ? limits_of_downtime(chart->context)
+                                 : panel == LOSS   ? limits_of_loss(chart->context)
+                                                   : (struct limits){.count = 0};
+    for (uint32_t i = 0; i < limits.count; i++) {
+        const double height = height_of(limits.items[i].value, panel);
+        curves_add_limit(&chart->figure, height);
+        plot_label_add(
+            &chart->figure, left, HEIGHT - 30 + (16 * i), 12,
+            "left textcolor rgb '" GNUPLOT_MARK "'",
+            arena_printf(&chart->context->data->arena, "dashed line: %s", limits.items[i].text));
+        range = (struct interval){fmin(range.low, height), fmax(range.high, height)};
+    }
     const double margin = fmax(range.high - range.low, panel == LATENCY ? 1e-6 : 1) / 5;
-    plot_panel_add(&chart->figure, &(struct plot_panel){left, 84, left + PANEL_WIDTH, HEIGHT - 56});
+    plot_panel_add(&chart->figure,
+                   &(struct plot_panel){left, 84, left + PANEL_WIDTH, HEIGHT - 106});
     plot_label_add(&chart->figure, left, 68, 13, "left", titles[panel]);
     text_printf(script, "set yrange [%.9g:%.9g]\nplot NaN notitle",
                 panel == LATENCY ? 0 : range.low - margin, range.high + (2 * margin));
@@ -106,7 +124,7 @@ static void add_panel(struct chart *chart, enum panel panel)
             columns, style, keys[access], columns, side * (panel == LATENCY ? -1.5 : 2), side * 0.9,
             style);
     }
-    text_add(script, "\nunset label\n");
+    text_add(script, "\nunset label\nunset arrow\n");
 }
 
 bool fleet_draw_choice(struct curves *curves, struct err *err)
@@ -136,7 +154,7 @@ bool fleet_draw_choice(struct curves *curves, struct err *err)
                    context->data->scenario);
     text_printf(&chart.figure.script,
                 "set border 1\nunset ytics\nunset grid\nset key inside top right horizontal\nset "
-                "xlabel 'replicas'\nset xrange [%g:%g]\nset multiplot\n",
+                "xlabel 'replicas' offset 0,0.6\nset xrange [%g:%g]\nset multiplot\n",
                 first - ((last - first) / 5), last + ((last - first) / 5));
     for (enum panel panel = 0; panel < PANELS; panel++) {
         add_panel(&chart, panel);
@@ -144,7 +162,7 @@ bool fleet_draw_choice(struct curves *curves, struct err *err)
     text_add(&chart.figure.script, "unset multiplot\n");
     const bool is_written = figure_write_csv(&chart.figure, "", &chart.csv, err);
     text_release(&chart.csv);
-    return curves_end(curves, &chart.figure, "How many replicas?",
+    return curves_end(curves, &chart.figure, "Choosing the replica count",
                       "The lines only join the tested replica counts. The tables have the "
                       "confidence intervals.",
                       err) &&

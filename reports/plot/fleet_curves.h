@@ -81,7 +81,9 @@ struct plot_panel curves_begin(struct curves *curves, struct figure *figure, con
 /* Writes the script and releases the figure. */
 bool curves_end(struct curves *curves, struct figure *figure, const char *title,
                 const char *caption, struct err *err);
-/* Adds the heading: the finding, and below it a description of the chart. */
+/* Adds the dashed line of a threshold or an objective across the next panel. */
+void curves_add_limit(struct figure *figure, double y);
+/* Adds the heading, and below it a description of the chart. */
 void curves_heading(struct figure *figure, const char *finding, const char *below);
 /* A caption sentence that explains what adjacent points have in common. */
 const char *curves_places(const struct curves *curves);

@@ -7,10 +7,10 @@
  * decades hide the confidence intervals of the measurements, an inset in a free corner magnifies
  * them. */
 #include "reports/plot/fleet_curves.h"
-#include "analysis/answer/chart_facts.h"
 #include "analysis/figures/downtime.h"
 #include "analysis/answer/question.h"
 #include "reports/plot/fleet_story.h"
+#include "reports/plot/limits.h"
 
 #include "sim/base/base.h"
 
@@ -162,7 +162,7 @@ static void add_line(const struct curves *curves, struct figure *figure, uint32_
     }
     text_add(script, title == NULL ? "notitle" : "title ");
     if (title != NULL) {
-        gnuplot_quote(script, title, PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, title);
     }
 }
 
@@ -330,18 +330,18 @@ static void add_floor(const struct curves *curves, struct figure *figure)
     }
 }
 
-static void add_limit(struct figure *figure, const struct chart_limit *limit)
+/* The higher of two lines has its label above it. */
+static void add_limits(struct figure *figure, const struct limits *limits)
 {
-    if (limit->seconds > 0) {
-        text_printf(
-            &figure->script,
-            "set arrow from graph 0, first %.9e to graph 1, first %.9e nohead dashtype (8,4) "
-            "linewidth 1.5 linecolor rgb '#333333'\nset label ",
-            limit->seconds, limit->seconds);
-        gnuplot_quote(&figure->script, limit->text, PLOT_KEY_TITLE_MAX);
+    for (uint32_t i = 0; i < limits->count; i++) {
+        const double y = limits->items[i].value;
+        curves_add_limit(figure, y);
+        text_add(&figure->script, "set label ");
+        gnuplot_quote(&figure->script, limits->items[i].text, PLOT_KEY_TITLE_MAX);
         text_printf(&figure->script,
-                    " at graph 0.01, first %.9e left offset 0,-0.7 noenhanced front\n",
-                    limit->seconds);
+                    " at graph 0.01, first %.9e left offset 0,%s noenhanced front textcolor rgb "
+                    "'" GNUPLOT_MARK "'\n",
+                    y, limits->count > 1 && y > limits->items[1 - i].value ? "0.7" : "-0.7");
     }
 }
 
@@ -500,17 +500,6 @@ static const char *downtime_caption(const struct curves *curves)
         left_out_text(curves));
 }
 
-/* With a threshold, the finding is the decision, if that fits into a line. */
-static const char *heading_of(const struct curves *curves, const struct chart_limit *limit)
-{
-    struct report_data *data = curves->context->data;
-    const char *title =
-        limit->seconds > 0 ? chart_title(curves->context->outcome, &data->arena) : NULL;
-    return title != NULL && strlen(title) <= PLOT_HEADING_MAX
-               ? title
-               : fleet_finding(curves->fleet, data, curves->chosen, curves->line_count);
-}
-
 bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
 {
     struct report_data *data = curves->context->data;
@@ -519,12 +508,19 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     struct figure figure;
     struct closely closely;
     curves->x_room = is_named ? room_of_names(curves, CURVES_WIDTH) : 0;
-    const struct chart_limit limit = chart_downtime_limit(curves->context->outcome, &data->arena);
+    const struct limits limits = limits_of_downtime(curves->context);
     const struct interval values = {curves->lowest_s, curves->highest_s};
-    curve_widen(&curves->lowest_s, &curves->highest_s, limit.seconds);
+    for (uint32_t i = 0; i < limits.count; i++) {
+        curve_widen(&curves->lowest_s, &curves->highest_s, limits.items[i].value);
+    }
     struct plot_panel panel = curves_begin(curves, &figure, "fleet-downtime", &key);
     plot_axis_label(&figure, &panel, "downtime per year");
-    curves_heading(&figure, heading_of(curves, &limit), below_text(curves));
+    curves_heading(&figure,
+                   arena_printf(&data->arena, "Downtime per year by %s",
+                                curves->fleet->has_codes         ? "erasure code"
+                                : curves->fleet->counts_machines ? "replica count"
+                                                                 : curves->fleet->first.title),
+                   below_text(curves));
     curves_add_downtime_axis(&figure.script, bottom_of(curves), top_of(curves));
     if (is_named) {
         add_names(curves, &figure, &panel);
@@ -533,7 +529,7 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
         (curves->line_count != 2 || curves_are_few(curves))) {
         add_values(curves, &figure, &panel);
     }
-    add_limit(&figure, &limit);
+    add_limits(&figure, &limits);
     const bool is_close = find_closely(curves, &panel, &closely);
     if (!is_close) {
         add_floor(curves, &figure);

@@ -43,8 +43,7 @@ static void add_prices(const struct curves *curves, struct figure *figure)
                     estimate_method_name((enum estimate_method)method),
                     curves_have_gaps(curves) ? "points" : "linespoints", style,
                     curve_shapes[method].filled);
-        gnuplot_quote(&figure->script, price_title(curves, line, (enum estimate_method)method),
-                      PLOT_KEY_TITLE_MAX);
+        plot_key_title(&figure->script, price_title(curves, line, (enum estimate_method)method));
     }
     text_add(&figure->script, "\n");
 }

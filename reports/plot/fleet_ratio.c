@@ -82,7 +82,7 @@ bool fleet_draw_ratio(struct curves *curves, struct err *err)
             continue;
         }
         text_printf(script, ", \\\nkeyentry with lines linestyle %u dashtype 1 title ", i + 1);
-        gnuplot_quote(script, curves->lines[i].series->title, PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, curves->lines[i].series->title);
         for (int m = ESTIMATE_CRUDE; m < ESTIMATE_METHOD_COUNT; m++) {
             for (int kind = CURVE_REACHED; kind <= CURVE_OPEN && curves->lines[i].ratios[m] > 0;
                  kind++) {

@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Two things can be said of any set of curves: where the best of them ends, and where the one ends
- * that a reader should set against it. The latter is what was measured on real code; without
- * such a series it is the worst one. Where the curves are variants, only those of the last service
- * are set against each other, since that is what the sweep is about. Of a single curve the highest
- * and the lowest point are told. Nothing is said that cannot be read off the picture, and no
- * adjective is used: a heading must hold for every result.
- */
+ * The values of the curves of fleets, and their names. */
 #include "reports/plot/fleet_story.h"
 
 #include "analysis/figures/downtime.h"
@@ -15,10 +9,7 @@
 #include <math.h>
 #include <string.h>
 
-#define FLAT                                                                                       \
-    1.25          /* a curve that moves by less than this much from there to its end has a floor   \
-                   */
-#define APART 1.5 /* curves that end closer than that tell one story */
+#define FLAT 1.25 /* a curve that moves by less than this factor up to its end has a floor */
 
 struct fleet_value fleet_value_at(const struct report_fleet *fleet, uint32_t series,
                                   uint32_t column)
@@ -94,83 +85,6 @@ const char *fleet_place(const struct report_fleet *fleet, struct report_data *da
     return fleet->counts_machines ? arena_printf(&data->arena, "%s replica%s", label,
                                                  strcmp(label, "1") == 0 ? "" : "s")
                                   : arena_printf(&data->arena, "%s %s", fleet->first.title, label);
-}
-
-/* The highest and the lowest point of one curve, from left to right. */
-static const char *tell_one(const struct report_fleet *fleet, struct report_data *data,
-                            uint32_t series)
-{
-    uint32_t worst = 0;
-    uint32_t best = 0;
-    struct interval range = {INFINITY, -INFINITY};
-    for (uint32_t i = 0; i < fleet->first.count; i++) {
-        const struct fleet_value value = fleet_value_at(fleet, series, i);
-        if (value.is_known) {
-            worst = value.downtime_s > range.high ? i : worst;
-            best = value.downtime_s <= range.low ? i : best;
-            range = (struct interval){fmin(range.low, value.downtime_s),
-                                      fmax(range.high, value.downtime_s)};
-        }
-    }
-    if (range.low > range.high) {
-        return "No outage was observed";
-    }
-    const bool falls = worst < best;
-    return arena_printf(&data->arena, "Downtime per year%s%s: %s with %s, %s with %s",
-                        fleet->series_count > 1 ? " for " : "",
-                        fleet->series_count > 1 ? fleet->series[series].title : "",
-                        downtime_brief(&data->arena, falls ? range.high : range.low),
-                        fleet_place(fleet, data, falls ? worst : best),
-                        downtime_brief(&data->arena, falls ? range.low : range.high),
-                        fleet_place(fleet, data, falls ? best : worst));
-}
-
-static bool is_worse(const struct fleet_value *value, const struct fleet_value *than)
-{
-    return value->is_measured == than->is_measured ? value->downtime_s > than->downtime_s
-                                                   : value->is_measured;
-}
-
-const char *fleet_finding(const struct report_fleet *fleet, struct report_data *data,
-                          const uint32_t *chosen, uint32_t count)
-{
-    uint32_t last = 0; /* place where most curves end */
-    for (uint32_t i = 0; i < count; i++) {
-        uint32_t column = 0;
-        const struct fleet_value end = fleet_value_at_end(fleet, chosen[i], &column);
-        last = end.is_known && column > last ? column : last;
-    }
-    uint32_t best = UINT32_MAX;
-    uint32_t other = UINT32_MAX;
-    struct fleet_value low = {.downtime_s = INFINITY};
-    struct fleet_value high = {0};
-    const char *service = count > 0 ? fleet->series[chosen[count - 1]].service : "";
-    const bool by_variant = count > 0 && fleet->series[chosen[0]].variant[0] != '\0';
-    for (uint32_t i = 0; i < count; i++) {
-        const struct fleet_value value = fleet_value_at(fleet, chosen[i], last);
-        if (by_variant && strcmp(fleet->series[chosen[i]].service, service) != 0) {
-            continue;
-        }
-        if (value.is_known && value.downtime_s < low.downtime_s) {
-            low = value;
-            best = chosen[i];
-        }
-        if (value.is_known && is_worse(&value, &high)) {
-            high = value;
-            other = chosen[i];
-        }
-    }
-    if (best == UINT32_MAX) {
-        return count == 0 ? "No outage was observed" : tell_one(fleet, data, chosen[0]);
-    }
-    if (best == other || high.downtime_s < APART * low.downtime_s) {
-        return tell_one(fleet, data, other);
-    }
-    return arena_printf(
-        &data->arena, "With %s: %s per year for %s, %s for %s", fleet_place(fleet, data, last),
-        low.downtime_s < 1e-3 ? "under 1 ms" : downtime_brief(&data->arena, low.downtime_s),
-        fleet->series[best].title, downtime_brief(&data->arena, high.downtime_s),
-        fleet->series[other].title);
 }
 
 const char *fleet_floor(const struct report_fleet *fleet, struct report_data *data,

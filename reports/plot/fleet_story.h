@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the curves of fleets say, in words and numbers that are computed from the results: the
- * heading of a picture is its finding. */
+ * What the curves of fleets say, in words and numbers that are computed from the results. */
 #ifndef SQUALL_REPORTS_FLEET_STORY_H
 #define SQUALL_REPORTS_FLEET_STORY_H
 
@@ -31,11 +30,7 @@ const char *fleet_value_text(struct report_data *data, const struct fleet_value 
 const char *fleet_place(const struct report_fleet *fleet, struct report_data *data,
                         uint32_t column);
 
-/* One sentence about the series in `chosen`, without a full stop: "With 7 replicas: 11 s per year
- * for 'majority', 15 min for 'real-code'". */
-const char *fleet_finding(const struct report_fleet *fleet, struct report_data *data,
-                          const uint32_t *chosen, uint32_t count);
-/* A second one about the measured series, when it stops falling: "from 7 machines on real-code
+/* A clause about the measured series, when it stops falling: "from 7 machines on real-code
  * stays at 15 min"; "" otherwise. */
 const char *fleet_floor(const struct report_fleet *fleet, struct report_data *data,
                         const uint32_t *chosen, uint32_t count);

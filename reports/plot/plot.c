@@ -8,8 +8,11 @@
  * the page around it. */
 #include "reports/plot/plot.h"
 
+#include "analysis/outcome/outcome.h"
+#include "reports/html/svg.h"
 #include "reports/plot/doubt_mark.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 
 #include <math.h>
@@ -18,9 +21,15 @@
 
 #define NAME_GAP   17.0 /* between two names at the ends of lines, CSS pixels */
 #define KEY_LONG   36   /* bytes of a title that leave room for two columns */
+#define KEY_FONT   13
+#define KEY_ROOM   760 /* CSS pixels of a title */
 #define AXIS_LABEL 11   /* CSS pixels from the left edge */
 #define TIC_LABEL  16   /* bytes of the label of a tic */
 #define TIC_LETTER 7    /* CSS pixels of a letter of it */
+
+#define SHADE_MIN    0.005 /* of the time axis, so that a fault without a duration is visible */
+#define FONT_MIN     9
+#define FEATURED_MAX 4 /* cells of a sweep that all get charts of single runs */
 
 #define DECADES_MAX 12 /* with a label each, on one axis */
 
@@ -75,13 +84,54 @@ void plot_panel_add(struct figure *figure, const struct plot_panel *panel)
                 1 - panel->bottom / height);
 }
 
+/* Adds as much of the text as fits into `room` pixels. */
+static void quote_within(struct text *script, const char *text, uint32_t size, uint32_t room)
+{
+    size_t bytes = 2 * (size_t)REPORT_TEXT_MAX;
+    struct text shown;
+    text_init(&shown);
+    gnuplot_clean(&shown, text, bytes);
+    while (bytes > 4 && svg_text_width(text_of(&shown), size) > room) {
+        text_clear(&shown);
+        gnuplot_clean(&shown, text, --bytes);
+    }
+    text_release(&shown);
+    gnuplot_quote(script, text, bytes);
+}
+
+void plot_key_title(struct text *script, const char *title)
+{
+    quote_within(script, title, KEY_FONT, KEY_ROOM);
+}
+
+/* The pixels that a label has before it leaves the figure. */
+static uint32_t room_of(const struct figure *figure, uint32_t x, uint32_t y, const char *options)
+{
+    const bool is_rotated = strstr(options, "rotate") != NULL;
+    const uint32_t size = is_rotated ? figure->height : figure->width;
+    const uint32_t before = min_u32(is_rotated ? y : x, size);
+    return text_glob("center*", options)  ? 2 * min_u32(before, size - before)
+           : text_glob("right*", options) ? before
+                                          : size - before;
+}
+
 void plot_label_add(struct figure *figure, uint32_t x, uint32_t y, uint32_t size,
                     const char *options, const char *text)
 {
+    plot_label_fit(figure, (struct plot_box){x, y, UINT32_MAX}, size, options, text);
+}
+
+void plot_label_fit(struct figure *figure, struct plot_box box, uint32_t size, const char *options,
+                    const char *text)
+{
+    const uint32_t room = min_u32(box.width, room_of(figure, box.x, box.y, options));
+    while (size > FONT_MIN && svg_text_width(text, size) > room) {
+        size--;
+    }
     text_add(&figure->script, "set label ");
-    gnuplot_quote(&figure->script, text, REPORT_TEXT_MAX);
+    quote_within(&figure->script, text, size, room);
     text_printf(&figure->script, " at screen %.5f, screen %.5f noenhanced font ',%u' %s\n",
-                (double)x / figure->width, 1 - (double)y / figure->height, size, options);
+                (double)box.x / figure->width, 1 - (double)box.y / figure->height, size, options);
 }
 
 /* From the top down, none closer to the one above than NAME_GAP, none below the panel. */
@@ -145,7 +195,7 @@ const char *plot_distinct(struct report_data *data, const char *title, const cha
     const char *kept = "";
     for (const char *at = title; *at != '\0' && count > 1;) {
         const size_t length = strcspn(at, " ");
-        bool is_common = true;
+        bool is_common = memchr(at, '=', length) != NULL;
         for (uint32_t i = 0; i < count && is_common; i++) {
             is_common = has_word(titles[i], at, length);
         }
@@ -272,6 +322,22 @@ void plot_latency_axis(struct text *script, double minimum_ms, double maximum_ms
 
 /* ---------------------------------------------------------------------------------------- seeds */
 
+bool plot_is_featured(const struct plot_context *context, const struct report_cell *cell)
+{
+    const struct outcome *outcome = context->outcome;
+    const struct report_data *data = context->data;
+    if (context->is_selected || outcome == NULL || data->cell_count <= FEATURED_MAX ||
+        (outcome->answer.cell < outcome->cell_count &&
+         outcome->cells[outcome->answer.cell].id == cell->cell_id)) {
+        return true;
+    }
+    const struct report_cell *first = data->cells;
+    while (first != cell && (first->kept_count == 0 || (first->fail > 0) != (cell->fail > 0))) {
+        first++;
+    }
+    return first == cell;
+}
+
 const struct report_run *plot_run_of(const struct report_cell *cell, const char *seed)
 {
     for (uint32_t i = 0; i < cell->kept_count; i++) {
@@ -282,21 +348,38 @@ const struct report_run *plot_run_of(const struct report_cell *cell, const char 
     return NULL;
 }
 
+static bool is_common(const struct report_data *data, const char *seed)
+{
+    bool is_so = true;
+    for (uint32_t i = 0; i < data->cell_count && is_so; i++) {
+        is_so = data->cells[i].kept_count == 0 || plot_run_of(&data->cells[i], seed) != NULL;
+    }
+    return is_so;
+}
+
+const struct report_run *plot_replayed_run(const struct report_cell *cell)
+{
+    for (uint32_t i = 0; i < cell->kept_count; i++) {
+        if (cell->kept[i].is_replayed) {
+            return &cell->kept[i];
+        }
+    }
+    return NULL;
+}
+
 const char *plot_common_seed(const struct report_data *data)
 {
-    uint32_t first = 0;
-    while (first < data->cell_count && data->cells[first].kept_count == 0) {
-        first++;
-    }
-    for (uint32_t i = 0; first < data->cell_count && i < data->cells[first].kept_count; i++) {
-        const char *seed = data->cells[first].kept[i].seed;
-        bool is_common = true;
-        for (uint32_t c = first + 1; c < data->cell_count && is_common; c++) {
-            is_common =
-                data->cells[c].kept_count == 0 || plot_run_of(&data->cells[c], seed) != NULL;
+    const struct report_cell *first = NULL;
+    for (uint32_t i = 0; i < data->cell_count; i++) {
+        const struct report_run *replayed = plot_replayed_run(&data->cells[i]);
+        if (replayed != NULL && is_common(data, replayed->seed)) {
+            return replayed->seed;
         }
-        if (is_common) {
-            return seed;
+        first = first == NULL && data->cells[i].kept_count > 0 ? &data->cells[i] : first;
+    }
+    for (uint32_t i = 0; first != NULL && i < first->kept_count; i++) {
+        if (is_common(data, first->kept[i].seed)) {
+            return first->kept[i].seed;
         }
     }
     return NULL;
@@ -354,7 +437,8 @@ bool plot_shade_csv(const struct figure *figure, const char *suffix,
     text_add(&csv, "start_s,end_s\n");
     for (uint32_t i = 0; i < stretches.count; i++) {
         const struct report_stretch *stretch = vec_at(&stretches, i);
-        text_printf(&csv, "%.9g,%.9g\n", stretch->start_s, stretch->end_s);
+        text_printf(&csv, "%.9g,%.9g\n", stretch->start_s,
+                    fmax(stretch->end_s, stretch->start_s + series->end_s * SHADE_MIN));
     }
     *any = stretches.count > 0;
     bool is_fine = figure_write_csv(figure, suffix, &csv, err);

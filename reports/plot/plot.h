@@ -29,20 +29,23 @@ struct plot_figure {
     uint32_t width;      /* CSS pixels */
     uint32_t height;
     bool is_drawn; /* the picture is to be drawn; else only .csv and .gp are there */
-    bool is_overview; /* a curve or grid of a sweep, which tells more than any single run */
+    bool is_overview; /* it compares all configurations, which tells more than any single run */
     const struct report_run *run;   /* the run that it shows; NULL: no single run */
     const struct report_cell *cell; /* the configuration that it shows; NULL: several */
 };
 
+struct asked;
 struct outcome;
 
 struct plot_context {
     struct report_data *data;
     const struct outcome *outcome; /* NULL: the scenario could not be evaluated */
+    const struct asked *asked;     /* of the outcome; may be NULL */
     struct report_fleet fleet;
     const char *folder;
     enum report_format format;
     bool has_gnuplot;
+    bool is_selected;          /* only one plot was asked for, so it covers more configurations */
     enum plot_section section; /* of the plot that is being written */
     struct vec figures; /* struct plot_figure */
     struct vec notes;   /* const char *: what was left out, in a sentence each */
@@ -51,7 +54,7 @@ struct plot_context {
 #define PLOT_ANSWER "answer" /* name of the chart of the answer's figures */
 #define PLOT_PLACES "places" /* name of the picture that tells most where there are several */
 
-#define PLOT_HEADING_MAX 120 /* bytes that fit into a line of a heading */
+#define PLOT_CELLS "cells" /* name of the chart with the goodput of each configuration */
 
 struct plot {
     const char *name;
@@ -83,9 +86,18 @@ struct plot_panel {
 };
 void plot_panel_add(struct figure *figure, const struct plot_panel *panel);
 /* Adds a text at a place of the figure in CSS pixels, cleaned, not enhanced. `size` of the font,
- * points; `options` as for gnuplot's `set label` ("right", "textcolor rgb '#555555'"). */
+ * points; `options` as for gnuplot's `set label` ("right", "textcolor rgb '#555555'"). A text that
+ * would leave the figure gets a smaller font, and is then cut. */
 void plot_label_add(struct figure *figure, uint32_t x, uint32_t y, uint32_t size,
                     const char *options, const char *text);
+/* The same for a text that must also fit into a width. */
+struct plot_box {
+    uint32_t x;
+    uint32_t y;
+    uint32_t width;
+};
+void plot_label_fit(struct figure *figure, struct plot_box box, uint32_t size, const char *options,
+                    const char *text);
 /* Names at the ends of lines, in their colours: at `at` CSS pixels from the left, each as close to
  * the end of its line as the others let it. Sorts `names`. */
 struct plot_name {
@@ -101,7 +113,7 @@ void plot_names_add(struct figure *figure, const struct plot_panel *panel, uint3
 void plot_axis_label(struct figure *figure, const struct plot_panel *panel, const char *text);
 /* `text` cleaned and cut to about so many characters. */
 const char *plot_short(struct report_data *data, const char *text, uint32_t characters);
-/* `title` without the words (between blanks) that all of `titles` have; the whole of it when
+/* `title` without the settings ("nodes=3") that all of `titles` have; the whole of it when
  * nothing would be left. */
 const char *plot_distinct(struct report_data *data, const char *title, const char *const *titles,
                           uint32_t count);
@@ -113,6 +125,8 @@ struct plot_key {
 };
 #define PLOT_KEY_TITLE_MAX 100 /* bytes of a title in it */
 void plot_key_count(struct plot_key *key, const char *title);
+/* Adds a title as a quoted string, cut where it would leave the figure. */
+void plot_key_title(struct text *script, const char *title);
 uint32_t plot_key_height(const struct plot_key *key);
 /* Adds "set key"; `left` as for panels. */
 void plot_key_add(struct figure *figure, const struct plot_key *key, uint32_t left);
@@ -130,7 +144,13 @@ double plot_ceiling(double maximum);
 /* Adds a logarithmic y axis for milliseconds between these two, with decades written as durations
  * (1 us .. 1000 s). */
 void plot_latency_axis(struct text *script, double minimum_ms, double maximum_ms);
-/* The first seed of which every cell that kept any run has a time series; NULL: none. */
+/* True if the cell gets charts of single runs. In a large sweep, those are the cell of the answer,
+ * the first one with a failed run, and the first one without. */
+bool plot_is_featured(const struct plot_context *context, const struct report_cell *cell);
+/* The run of the headline's replay command, if it is of this cell and was kept; else NULL. */
+const struct report_run *plot_replayed_run(const struct report_cell *cell);
+/* A seed of which every cell that kept any run has a time series: that of the replayed run, or else
+ * the first. NULL: there is none. */
 const char *plot_common_seed(const struct report_data *data);
 /* The kept run of that seed, or NULL. */
 const struct report_run *plot_run_of(const struct report_cell *cell, const char *seed);

@@ -134,7 +134,7 @@ static void add_items(struct figure *figure, const struct curves *curves, const 
             i == 0 ? "" : ", \\\n", figure->name, i + 1, 1 + 0.04 * i, columns, style, i + 1);
         if (is_named) {
             text_add(script, "title ");
-            gnuplot_quote(script, title, PLOT_KEY_TITLE_MAX);
+            plot_key_title(script, title);
         } else {
             text_add(script, "notitle");
         }

@@ -4,11 +4,10 @@
  * (sweep_chart.h). Other sweeps get bars: one row for each configuration, and one panel for each of
  * the first metrics. Each bar has its figure next to it, so the panels need no
  * axes. Without a sweep, the rows are the metrics with captions, if they share a unit.
- * A validated estimate and a passed mix of faults have bars of their own. */
+ * A validated estimate has bars of its own. */
 #include "reports/plot/plot.h"
 
 #include "analysis/answer/chart_facts.h"
-#include "analysis/outcome/action_nouns.h"
 #include "analysis/tables/outages.h"
 #include "analysis/answer/question.h"
 #include "reports/plot/sweep_chart.h"
@@ -18,15 +17,13 @@
 #include <math.h>
 #include <string.h>
 
-#define PANELS_MAX     SWEEP_METRICS_MAX
-#define WIDTH          SWEEP_WIDTH
-#define MARGIN         SWEEP_MARGIN
-#define TITLES         40u /* the height of the panels' titles */
-#define ROW            30u
-#define LETTER         7u  /* the width of a character, at most */
-#define NO_END_WIDTH   84u /* of the words before an arrow */
-#define NEAR_ALL       0.8 /* shares from here on differ visibly only in their gaps to 100% */
-#define CROWDED_FAULTS 5   /* the number of kinds that makes a timeline hard to read */
+#define PANELS_MAX   SWEEP_METRICS_MAX
+#define WIDTH        SWEEP_WIDTH
+#define MARGIN       SWEEP_MARGIN
+#define TITLES       40u /* the height of the panels' titles */
+#define ROW          30u
+#define LETTER       7u  /* the width of a character, at most */
+#define NO_END_WIDTH 84u /* of the words before an arrow */
 
 struct bars {
     struct figure figure;
@@ -35,10 +32,9 @@ struct bars {
     uint32_t columns[PANELS_MAX];                      /* of the table, for each panel */
     const struct question_metric *metrics[PANELS_MAX]; /* NULL: the panel has several, or none */
     uint32_t panel_count;
-    uint32_t top;            /* of the first row */
-    uint32_t left;           /* of the first panel */
-    double origin;           /* of a logarithmic scale; 0: the scale is linear */
-    bool is_gap[PANELS_MAX]; /* the bars show what a share lacks to 100% */
+    uint32_t top;  /* of the first row */
+    uint32_t left; /* of the first panel */
+    double origin; /* of a logarithmic scale; 0: the scale is linear */
     const char *heading;
     struct plot_figure about;
     struct text csv;
@@ -116,38 +112,13 @@ static double scaled(const struct bars *bars, double value)
     return bars->origin > 0 ? log10(fmax(value / bars->origin, 1)) : value;
 }
 
-static bool is_near_all(const struct bars *bars, uint32_t panel)
-{
-    double least = 1;
-    for (uint32_t row = 0; row < bars->table.row_count; row++) {
-        const struct question_figure *figure = figure_at(bars, row, panel);
-        if (figure->text == NULL || !(figure->value >= NEAR_ALL && figure->value <= 1)) {
-            return false;
-        }
-        least = fmin(least, figure->value);
-    }
-    return least < 1;
-}
-
-static struct question_figure drawn_at(const struct bars *bars, uint32_t row, uint32_t panel)
-{
-    struct question_figure figure = *figure_at(bars, row, panel);
-    if (bars->is_gap[panel]) {
-        struct arena *arena = &bars->data->arena;
-        figure.value = 1 - figure.value;
-        figure.text =
-            arena_printf(arena, "%s below (%s)", chart_percent(arena, figure.value), figure.text);
-    }
-    return figure;
-}
-
 /* The thresholds of a panel. `scale` gives pixels. One that is far beyond all bars has no line. */
 static void add_limits(struct bars *bars, uint32_t panel, struct plot_panel place, double scale)
 {
     const struct question_metric *metric = bars->metrics[panel];
     for (uint32_t i = 0; metric != NULL && i < metric->limit_count; i++) {
         const double value = metric->limits[i].value;
-        const double x = place.left + scale * scaled(bars, bars->is_gap[panel] ? 1 - value : value);
+        const double x = place.left + scale * scaled(bars, value);
         const bool is_inside = x >= place.left && x <= place.right;
         if (is_inside) {
             text_printf(&bars->figure.script,
@@ -156,7 +127,7 @@ static void add_limits(struct bars *bars, uint32_t panel, struct plot_panel plac
         }
         plot_label_add(&bars->figure, place.left, place.bottom + 10 + 14 * i, 11, "left",
                        arena_printf(&bars->data->arena, "%s: %s",
-                                    is_inside ? "dashed line" : "threshold",
+                                    is_inside ? "dashed line" : "off the scale",
                                     metric->limits[i].text));
     }
 }
@@ -165,15 +136,13 @@ static void add_panel(struct bars *bars, uint32_t panel)
 {
     const uint32_t width = (WIDTH - bars->left) / bars->panel_count;
     const uint32_t left = bars->left + panel * width;
-    const char *title =
-        arena_printf(&bars->data->arena, "%s%s", bars->is_gap[panel] ? "gap to 100% in " : "",
-                     bars->table.columns[bars->columns[panel]]);
+    const char *title = bars->table.columns[bars->columns[panel]];
     const struct question_metric *metric = bars->metrics[panel];
-    double most = metric != NULL && metric->source == QUESTION_CHECK ? 1 : 0;
+    double most = metric != NULL ? sweep_extent(metric) : 0;
     size_t longest = 0;
     bool has_endless = false;
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
-        const struct question_figure figure = drawn_at(bars, row, panel);
+        const struct question_figure figure = *figure_at(bars, row, panel);
         most = isfinite(figure.value) ? fmax(most, figure.value) : most;
         has_endless |= isinf(figure.value) != 0;
         longest = max_u64(longest, figure.text == NULL ? 0 : strlen(figure.text));
@@ -188,7 +157,7 @@ static void add_panel(struct bars *bars, uint32_t panel)
                                    bars->top + bars->table.row_count * ROW},
                scale);
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
-        const struct question_figure figure = drawn_at(bars, row, panel);
+        const struct question_figure figure = *figure_at(bars, row, panel);
         const uint32_t y = bars->top + row * ROW + ROW / 2;
         const double length =
             isinf(figure.value) ? full : fmax(2, scale * scaled(bars, figure.value));
@@ -296,6 +265,7 @@ static void choose_metrics(struct bars *bars, const struct sweep_chart *chart)
     if (is_single) {
         bars->table = metrics_table(question, arena);
         bars->panel_count = 1;
+        bars->heading = "Results";
         bars->about.title = "Results";
         return;
     }
@@ -307,12 +277,10 @@ static void choose_metrics(struct bars *bars, const struct sweep_chart *chart)
     uint32_t column = 0;
     for (const struct question_metric *metric = question->metrics;
          bars->panel_count < chart->metric_count; metric = metric->next, column++) {
-        if (metric == chart->metrics[bars->panel_count]) {
+        if (metric->figures == chart->metrics[bars->panel_count]->figures) {
             const uint32_t panel = bars->panel_count++;
             bars->columns[panel] = column;
-            bars->metrics[panel] = metric;
-            bars->is_gap[panel] =
-                metric->source == QUESTION_MEASURED && metric->is_share && is_near_all(bars, panel);
+            bars->metrics[panel] = chart->metrics[panel];
         }
     }
 }
@@ -363,48 +331,6 @@ static void choose_validations(struct bars *bars, const struct outcome *outcome)
                    "quorum replaces the observed one."};
 }
 
-/* True if many faults were injected into a single configuration, and no run lost a write or failed
- * otherwise.
- */
-static bool has_survived_many_faults(const struct outcome *outcome)
-{
-    uint64_t actions = 0;
-    for (uint32_t i = 0; i < outcome->fault_count; i++) {
-        actions |= action_bit(outcome->faults[i].action);
-    }
-    return outcome->cell_count == 1 && __builtin_popcountll(actions) >= CROWDED_FAULTS &&
-           outcome->check_count > 0 && outcome->status == EXIT_HELD &&
-           outcome->cells[0].pass == outcome->runs &&
-           outcome_table_of(outcome, &outages_table)->row_count == 0;
-}
-
-/* action, injections */
-static bool on_action(void *context, const struct results_row *row)
-{
-    struct bars *bars = context;
-    struct arena *arena = &bars->data->arena;
-    const long long count = row->values[1].integer;
-    add_row(bars, chart_action_name(row->values[0].text, arena),
-            (struct question_figure){.text = arena_printf(arena, "%lld", count),
-                                     .value = (double)count});
-    return bars->table.row_count < QUESTION_ROWS_MAX;
-}
-
-/* The finding, above the number of faults of each kind. The repairs of the mix do not count. */
-static bool choose_faults(struct bars *bars, const struct outcome *outcome, struct err *err)
-{
-    static const char sql[] =
-        "SELECT action, count(*) FROM fault JOIN run USING(run_id) WHERE "
-        "cell_id=CAST(?1 AS INTEGER) AND name NOT GLOB 'mix-*-restart' AND name != 'mix-reconnect' "
-        "GROUP BY 1 ORDER BY 2 DESC, 1";
-    struct arena *arena = &bars->data->arena;
-    begin_rows(bars, "injected faults", QUESTION_ROWS_MAX);
-    bars->heading = chart_title(outcome, arena);
-    bars->about =
-        (struct plot_figure){.title = "Injected faults", .caption = "The numbers cover all seeds."};
-    return results_query_id(bars->data->results, sql, outcome->cells[0].id, on_action, bars, err);
-}
-
 bool plot_answer(struct plot_context *context, struct err *err)
 {
     const struct outcome *outcome = context->outcome;
@@ -417,12 +343,6 @@ bool plot_answer(struct plot_context *context, struct err *err)
         choose_metrics(&bars, &chart);
     } else if (outcome != NULL && outcome->decomposition_count > 0) {
         choose_validations(&bars, outcome);
-    }
-    if (bars.table.row_count == 0 && outcome != NULL && has_survived_many_faults(outcome)) {
-        bars = (struct bars){.data = context->data};
-        if (!choose_faults(&bars, outcome, err)) {
-            return false;
-        }
     }
     if (bars.table.row_count == 0) {
         return true;

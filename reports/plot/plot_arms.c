@@ -434,7 +434,11 @@ bool plot_arms(struct plot_context *context, struct err *err)
     bool is_fine = true;
     for (uint32_t i = 0; i < data->cell_count && is_fine; i++) {
         const struct report_cell *cell = &data->cells[i];
-        const struct report_run *common = seed != NULL ? plot_run_of(cell, seed) : NULL;
+        if (!plot_is_featured(context, cell)) {
+            continue;
+        }
+        const struct report_run *common = plot_replayed_run(cell);
+        common = common == NULL && seed != NULL ? plot_run_of(cell, seed) : common;
         struct arms_figure of = {.context = context,
                                  .cell = cell,
                                  .run = common != NULL         ? common

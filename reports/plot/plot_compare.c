@@ -7,12 +7,13 @@
  * panel of its own, with the same axes: what was asked for, what was answered, what was sent. The
  * first says which is better; the second why. "harvest" has what Fox and Brewer ask for instead:
  * how much of the data answers covered, and how many there were. A panel in which clients send many
- * times what they are asked to would leave no room for the rest: the common axis then ends above
- * what is asked for and answered, the line of sends runs along that end, and the panel's title says
- * how far it went.
+ * times what they are asked to would leave no room for the rest: the common axis then ends at
+ * twice the goodput, the line of sends runs along that end, and a label says how far it went.
  */
 #include "reports/plot/plot.h"
 
+#include "analysis/figures/setting_names.h"
+#include "reports/plot/sweep_chart.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -22,7 +23,8 @@
 #define PANELS_MAX 12
 #define BINS_MAX   100  /* points of a line */
 #define SAME_LOAD  0.02 /* runs that were cut short differ by a little */
-#define CLIP       3.0  /* sends beyond so many times the other rates are cut off */
+#define CLIP       2.0  /* rates beyond so many times the highest goodput are cut off */
+#define ROW_GAP    58u  /* between panels, with the two lines of a title */
 
 #define WIDTH 960u
 #define LEFT  92u
@@ -42,6 +44,7 @@ struct arms {
     const char *seed;
     double end_s;
     double rate; /* highest of offered and goodput */
+    double goodput;
     double sends;
 };
 
@@ -50,6 +53,7 @@ static void measure(struct arms *arms, struct arm *arm)
     for (uint32_t i = 0; i < arm->series.bins.count; i++) {
         const struct report_bin *bin = vec_at(&arm->series.bins, i);
         arms->rate = fmax(arms->rate, fmax(bin->offered, bin->ok));
+        arms->goodput = fmax(arms->goodput, bin->ok);
         arm->sends = fmax(arm->sends, bin->attempts);
         arm->asked += isnan(bin->offered) ? 0 : bin->offered / arm->series.bins.count;
     }
@@ -57,8 +61,24 @@ static void measure(struct arms *arms, struct arm *arm)
     arms->end_s = fmax(arms->end_s, arm->series.end_s);
 }
 
+/* The panel of a cell with a failure must show one. */
+static const struct report_run *failed_run_of(const struct report_cell *cell,
+                                              const struct report_run *common)
+{
+    if (plot_replayed_run(cell) != NULL) {
+        return plot_replayed_run(cell);
+    }
+    for (uint32_t i = 0; strcmp(common->verdict, "pass") == 0 && i < cell->kept_count; i++) {
+        if (strcmp(cell->kept[i].verdict, "fail") == 0) {
+            return &cell->kept[i];
+        }
+    }
+    return common;
+}
+
 /* The cells that kept the common seed. Fewer than two: nothing to compare, the count is 0. */
-static bool load(struct arms *arms, struct plot_context *context, uint32_t maximum, struct err *err)
+static bool load(struct arms *arms, struct plot_context *context, uint32_t maximum,
+                 bool prefers_failures, struct err *err)
 {
     struct report_data *data = context->data;
     *arms = (struct arms){.seed = plot_common_seed(data)};
@@ -72,6 +92,7 @@ static bool load(struct arms *arms, struct plot_context *context, uint32_t maxim
             continue;
         }
         struct arm *arm = &arms->items[arms->count];
+        run = prefers_failures ? failed_run_of(&data->cells[i], run) : run;
         *arm = (struct arm){.cell = &data->cells[i], .run = run};
         if (!report_series_load(&arm->series, data, run, BINS_MAX, err)) {
             return false;
@@ -110,7 +131,7 @@ static void add_heading(struct figure *figure, struct report_data *data, const c
     plot_label_add(figure, LEFT, 20, 15, "left",
                    arena_printf(&data->arena, "%s: %s", data->scenario, what));
     plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena, "one run per configuration, all with seed %s%s",
+                   arena_printf(&data->arena, "one run per configuration, with seed %s%s",
                                 plot_short_seed(data, seed), more));
 }
 
@@ -177,7 +198,7 @@ static void add_lines(struct figure *figure, const struct arms *arms, const stru
             script,
             "'data/%s-%u.csv' using 1:6 with linespoints linestyle %u pointinterval %u title ",
             figure->name, i + 1, i + 1, spacing);
-        gnuplot_quote(script, arms->items[i].cell->name, PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, arms->items[i].cell->name);
         text_add(script, i + 1 < arms->count ? ", \\\n" : "\n");
     }
 }
@@ -232,13 +253,13 @@ static bool draw_compare(struct plot_context *context, const struct arms *arms, 
 }
 
 /* Draws the runs of at most `limit` cells; nothing when there are fewer than two to compare. */
-static bool draw_arms(struct plot_context *context, uint32_t limit,
+static bool draw_arms(struct plot_context *context, uint32_t limit, bool prefers_failures,
                       bool (*draw)(struct plot_context *context, const struct arms *arms,
                                    struct err *err),
                       struct err *err)
 {
     struct arms arms;
-    bool is_fine = load(&arms, context, limit, err);
+    bool is_fine = load(&arms, context, limit, prefers_failures, err);
     if (is_fine && arms.count >= 2) {
         is_fine = draw(context, &arms, err);
     }
@@ -248,7 +269,7 @@ static bool draw_arms(struct plot_context *context, uint32_t limit,
 
 bool plot_compare(struct plot_context *context, struct err *err)
 {
-    return draw_arms(context, LINES_MAX, draw_compare, err);
+    return draw_arms(context, LINES_MAX, false, draw_compare, err);
 }
 
 /* ---------------------------------------------------------------------------------------- cells */
@@ -267,31 +288,64 @@ static struct grid grid_of(const struct arms *arms)
     struct grid grid = {.columns = arms->count <= 4 ? 2 : 3};
     grid.rows = (arms->count + grid.columns - 1) / grid.columns;
     grid.width = (WIDTH - LEFT - 20) / grid.columns - 24;
-    grid.height = grid.columns == 2 ? 230 : 170;
-    grid.is_clipped = arms->sends > CLIP * arms->rate;
-    grid.top = plot_ceiling(grid.is_clipped ? CLIP * arms->rate : fmax(arms->rate, arms->sends));
+    grid.height = grid.rows == 1 ? 230 : grid.rows == 2 ? 160 : 120;
+    const double highest = fmax(arms->rate, arms->sends);
+    grid.top = plot_ceiling(fmin(highest, CLIP * (arms->goodput > 0 ? arms->goodput : arms->rate)));
+    grid.is_clipped = highest > grid.top;
     return grid;
 }
 
-static void add_panel(struct figure *figure, struct report_data *data, const struct arms *arms,
-                      uint32_t index, const struct grid *grid, bool has_shade)
+/* The name of the cell, and below it the first figure of the answer, which covers all its seeds. */
+static void add_title(struct figure *figure, const struct plot_context *context,
+                      const struct arms *arms, const struct arm *arm,
+                      const struct plot_panel *panel)
+{
+    struct report_data *data = context->data;
+    const struct outcome *outcome = context->outcome;
+    const struct question *question = outcome != NULL ? outcome->answer.data : NULL;
+    const struct question_metric *metric = question != NULL ? question->metrics : NULL;
+    const uint32_t width = panel->right - panel->left + 20;
+    const char *name = names_unquoted(&data->arena, arm->cell->name);
+    if (strcmp(arm->run->seed, arms->seed) != 0) {
+        name =
+            arena_printf(&data->arena, "%s, seed %s", name, plot_short_seed(data, arm->run->seed));
+    }
+    plot_label_fit(figure, (struct plot_box){panel->left, panel->top - 30, width}, 13, "left",
+                   name);
+    for (uint32_t i = 0; metric != NULL && i < question_point_count(question); i++) {
+        const struct question_figure *own = &metric->figures[i];
+        if (own->text != NULL && &outcome->cells[own->cell] == arm->cell->judged) {
+            const enum chart_verdict verdict = chart_verdict_of(own);
+            plot_label_fit(
+                figure, (struct plot_box){panel->left, panel->top - 13, width}, 13,
+                arena_printf(&data->arena, "left textcolor rgb '#%06X'", sweep_color(verdict)),
+                sweep_marked(&data->arena,
+                             arena_printf(&data->arena, "%s: %s", metric->title, own->text),
+                             verdict));
+            break;
+        }
+    }
+}
+
+static void add_panel(struct figure *figure, const struct plot_context *context,
+                      const struct arms *arms, uint32_t index, const struct grid *grid,
+                      bool has_shade)
 {
     struct text *script = &figure->script;
     const struct arm *arm = &arms->items[index];
     uint32_t column = index % grid->columns;
     uint32_t row = index / grid->columns;
     uint32_t left = LEFT + column * (grid->width + 24);
-    uint32_t top = 106 + row * (grid->height + 52);
+    uint32_t top = 124 + row * (grid->height + ROW_GAP);
     char shade[32];
     struct plot_panel panel = {left, top, left + grid->width, top + grid->height};
     plot_panel_add(figure, &panel);
-    bool is_cut = arm->sends > grid->top;
-    uint32_t room = grid->width / 8;
-    const char *title = plot_short(data, arm->cell->name, is_cut ? room - 25 : room);
-    if (is_cut) {
-        title = arena_printf(&data->arena, "%s  (up to %.0f attempts/s)", title, arm->sends);
+    add_title(figure, context, arms, arm, &panel);
+    if (arm->sends > grid->top) {
+        plot_label_add(
+            figure, panel.right - 4, top + 14, 11, "right front textcolor rgb '#B03A00'",
+            arena_printf(&context->data->arena, "\xe2\x86\x91 %.0f attempts/s", arm->sends));
     }
-    plot_label_add(figure, left, top - 12, 13, "left", title);
     text_printf(script, "set format y '%s'\nset format x '%s'\n", column == 0 ? "%g" : "",
                 index + grid->columns >= arms->count ? "%g" : "");
     text_add(script, "plot ");
@@ -301,7 +355,7 @@ static void add_panel(struct figure *figure, struct report_data *data, const str
     }
     text_printf(script,
                 "'data/%s-%u.csv' using 1:6 with filledcurves y1=0 fillstyle transparent solid "
-                "0.12 fillcolor rgb '#0072B2' notitle, \\\n"
+                "0.3 fillcolor rgb '#0072B2' notitle, \\\n"
                 "'' using 1:4 with lines linestyle %u title 'offered load', \\\n"
                 "'' using 1:($5 < %.9g ? $5 : %.9g) with lines linestyle %u title 'attempts (with "
                 "retries)', \\\n"
@@ -312,11 +366,11 @@ static void add_panel(struct figure *figure, struct report_data *data, const str
                 GNUPLOT_GOODPUT);
 }
 
-static bool add_grid(struct figure *figure, struct report_data *data, const struct arms *arms,
-                     const struct grid *grid, struct err *err)
+static bool add_grid(struct figure *figure, const struct plot_context *context,
+                     const struct arms *arms, const struct grid *grid, struct err *err)
 {
-    add_heading(figure, data, "load and goodput by configuration",
-                "; requests per second over simulated time (s)", arms->seed);
+    add_heading(figure, context->data, "goodput over time by configuration",
+                "; requests per second over simulated time (s); faults are shaded", arms->seed);
     text_printf(&figure->script,
                 "set multiplot\nset xrange [0:%.9g]\nset yrange [0:%.9g]\n"
                 "set key at screen %.5f, screen %.5f left center Left reverse maxrows 1 samplen 3 "
@@ -330,7 +384,7 @@ static bool add_grid(struct figure *figure, struct report_data *data, const stru
         if (!plot_shade_csv(figure, suffix, &arms->items[i].series, &has_shade, err)) {
             return false;
         }
-        add_panel(figure, data, arms, i, grid, has_shade);
+        add_panel(figure, context, arms, i, grid, has_shade);
     }
     text_add(&figure->script, "unset multiplot\n");
     return true;
@@ -341,21 +395,22 @@ static bool draw_cells(struct plot_context *context, const struct arms *arms, st
     struct report_data *data = context->data;
     struct grid grid = grid_of(arms);
     struct figure figure;
-    figure_init(&figure, context->folder, "cells", context->format, WIDTH,
-                106 + grid.rows * (grid.height + 52));
-    bool is_fine = write_arms(&figure, arms, err) && add_grid(&figure, data, arms, &grid, err);
+    figure_init(&figure, context->folder, PLOT_CELLS, context->format, WIDTH,
+                108 + grid.rows * (grid.height + ROW_GAP));
+    bool is_fine = write_arms(&figure, arms, err) && add_grid(&figure, context, arms, &grid, err);
     struct plot_figure about = {
         .title = arena_printf(&data->arena,
                               "Offered load, attempts and goodput by configuration, seed %s",
                               plot_short_seed(data, arms->seed)),
-        .caption = arena_printf(&data->arena,
-                                "Each panel is one run. All panels use the same seed and axes. "
-                                "Shading marks active faults. %s%s%s",
-                                plot_bin_text(data, &arms->items[0].series),
-                                grid.is_clipped ? " Attempts above the axis range are clipped, and "
-                                                  "the panel title gives their peak."
-                                                : "",
-                                plot_left_out_text(data, arms->count, arms->left_out)),
+        .is_overview = arms->left_out == 0 && arms->count == data->cell_count && arms->rate > 0,
+        .caption = arena_printf(
+            &data->arena,
+            "Each panel is one run, and the figure above it covers all seeds. A "
+            "configuration with a failure shows a failed run. %s%s%s",
+            plot_bin_text(data, &arms->items[0].series),
+            grid.is_clipped ? " An arrow gives the peak of the attempts that leave their panel."
+                            : "",
+            plot_left_out_text(data, arms->count, arms->left_out)),
     };
     is_fine = is_fine && plot_finish(context, &figure, &about, err);
     figure_release(&figure);
@@ -364,7 +419,7 @@ static bool draw_cells(struct plot_context *context, const struct arms *arms, st
 
 bool plot_cells(struct plot_context *context, struct err *err)
 {
-    return draw_arms(context, PANELS_MAX, draw_cells, err);
+    return draw_arms(context, PANELS_MAX, true, draw_cells, err);
 }
 
 /* -------------------------------------------------------------------------------------- harvest */
@@ -461,7 +516,7 @@ static void add_share(struct figure *figure, const struct arms *arms, uint32_t r
     for (uint32_t i = 0; i < arms->count; i++) {
         text_printf(script, "'data/%s-%u%s with linespoints linestyle %u pointinterval %u title ",
                     figure->name, i + 1, columns, i + 1, BINS_MAX / 8 + i);
-        gnuplot_quote(script, arms->items[i].cell->name, PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, arms->items[i].cell->name);
         text_add(script, i + 1 < arms->count ? ", \\\n" : "\n");
     }
     text_add(script, "unset label\nunset key\n");
@@ -511,7 +566,8 @@ bool plot_harvest(struct plot_context *context, struct err *err)
 {
     struct arms arms;
     struct plot_key key = {0};
-    bool is_fine = load(&arms, context, PANELS_MAX, err) && keep_harvest(context->data, &arms, err);
+    bool is_fine =
+        load(&arms, context, PANELS_MAX, false, err) && keep_harvest(context->data, &arms, err);
     for (; arms.count > LINES_MAX; arms.left_out++) {
         report_series_release(&arms.items[--arms.count].series);
     }

@@ -69,6 +69,14 @@ void curves_heading(struct figure *figure, const char *finding, const char *belo
     plot_label_add(figure, 40, 40, 12, "left textcolor rgb '#555555'", below);
 }
 
+void curves_add_limit(struct figure *figure, double y)
+{
+    text_printf(&figure->script,
+                "set arrow from graph 0, first %.9e to graph 1, first %.9e nohead dashtype (8,4) "
+                "linewidth 1.5 linecolor rgb '" GNUPLOT_MARK "'\n",
+                y, y);
+}
+
 struct plot_panel curves_begin(struct curves *curves, struct figure *figure, const char *name,
                                const struct plot_key *key)
 {
@@ -196,7 +204,7 @@ void curves_add_key(const struct curves *curves, struct figure *figure, bool has
     for (uint32_t i = 0; i < count; i++) {
         text_printf(&figure->script, ", \\\nkeyentry with %s linecolor rgb '#777777' title ",
                     items[i].what);
-        gnuplot_quote(&figure->script, items[i].title, PLOT_KEY_TITLE_MAX);
+        plot_key_title(&figure->script, items[i].title);
     }
 }
 

@@ -213,7 +213,7 @@ static void add_panel(const struct sheet *sheet, uint32_t index, bool has_shade)
                     i == 0 ? "" : ", \\\n", figure->name, index + 1, i + 1,
                     panel->lines[i].points < POINTS_SEEN ? "linespoints" : "lines",
                     panel->lines[i].node % GNUPLOT_LINES + 1);
-        gnuplot_quote(script, sheet->nodes[panel->lines[i].node], PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, sheet->nodes[panel->lines[i].node]);
     }
     text_add(script, "\nunset label\n");
 }
@@ -300,7 +300,7 @@ bool plot_gauges(struct plot_context *context, struct err *err)
         if (run == NULL && cell->kept_count > 0) {
             run = &cell->kept[0];
         }
-        if (run == NULL) {
+        if (run == NULL || !plot_is_featured(context, cell)) {
             continue;
         }
         uint32_t before = context->figures.count;

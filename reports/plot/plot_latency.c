@@ -137,7 +137,7 @@ static void add_lines(struct figure *figure, const struct lines *lines)
         text_printf(script, "%s'data/latency-%u.csv' using 1:2 with lines linestyle %u%s title ",
                     i == 0 ? "plot " : "", i + 1, i % GNUPLOT_LINES + 1,
                     i < GNUPLOT_LINES ? "" : " linewidth 1");
-        gnuplot_quote(script, lines->cells[i]->name, PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, lines->cells[i]->name);
         text_add(script, i + 1 < lines->count ? ", \\\n" : "\n");
     }
 }

@@ -236,7 +236,7 @@ static void add_axes(struct chart *chart)
 static void add_title(struct chart *chart, uint32_t index)
 {
     text_add(&chart->figure.script, " title ");
-    gnuplot_quote(&chart->figure.script, chart->titles[index], PLOT_KEY_TITLE_MAX);
+    plot_key_title(&chart->figure.script, chart->titles[index]);
 }
 
 static void add_curve(struct chart *chart, uint32_t index)

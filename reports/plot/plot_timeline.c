@@ -11,6 +11,7 @@
  * them, or goodput would be a flat line. */
 #include "reports/plot/plot.h"
 
+#include "analysis/outcome/findings.h"
 #include "reports/plot/doubt_mark.h"
 #include "reports/plot/hop_lines.h"
 #include "sim/base/base.h"
@@ -20,9 +21,12 @@
 #include <string.h>
 
 #define TIMELINES_MAX  24
+#define TIMELINES_USUAL 6   /* in a whole report */
 #define TIMELINES_CELL 3   /* of one cell */
 #define TIMELINES_TOLD 5   /* further ones, of runs whose failure story the page shows */
 #define BINS_MAX       160 /* points of a line */
+#define REMARKS_MAX     5
+#define CHECKS_NAMED    4
 #define LANES_MAX      20
 
 #define WIDTH     960u
@@ -35,11 +39,19 @@
 
 #define TIME_AXIS "set format x '%g'\nset xlabel 'simulated time (s)' offset 0,0.4\n"
 
+/* A line below the title, about all runs. */
+struct remark {
+    const char *text;
+    const char *style;
+};
+
 struct timeline {
     const struct report_cell *cell;
     const struct report_run *run;
     struct report_series series;
     struct hop_lines hops;
+    struct remark remarks[REMARKS_MAX];
+    uint32_t remark_count;
 };
 
 /* Ends of the axes, over all timelines. */
@@ -75,26 +87,98 @@ static const char *verdict_text(struct report_data *data, const struct timeline 
     const long long failed = timeline->run->failed;
     return !is_pass(timeline->run)
                ? doubt_mark_verdict(data, timeline->cell, timeline->run->verdict)
-           : failed == 0 ? "no check failed"
-                         : arena_printf(&data->arena, "%lld request%s failed",
-                                        failed, failed == 1 ? "" : "s");
+           : timeline->run->has_known_bug ? "a known bug occurred"
+           : failed == 0                  ? "no check failed"
+                         : arena_printf(&data->arena, "%lld request%s failed", failed,
+                                        failed == 1 ? "" : "s");
 }
 
-/* The first kept runs of a cell, with one that did not pass among them when there is one. */
+static bool has_known_failures(const struct outcome *outcome, const char *check)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        has_any |= outcome->checks[i].known > 0 && strcmp(outcome->checks[i].name, check) == 0;
+    }
+    return has_any;
+}
+
+/* The scenario's checks that passed in all runs of the cell. Those of a model's own, whose names
+ * have a dot, come last. NULL: there are none. */
+static const char *passed_text(const struct outcome *outcome, const struct outcome_cell *cell,
+                               struct arena *arena)
+{
+    const char *names = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < 2 * outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i % outcome->claim_count];
+        const bool is_own = claim->kind == OUTCOME_CHECK && claim->line > 0 &&
+                            claim->cell < outcome->cell_count &&
+                            &outcome->cells[claim->cell] == cell;
+        if (is_own && (strchr(claim->name, '.') == NULL) == (i < outcome->claim_count) &&
+            claim->status == EXIT_HELD && !claim->is_expected && !claim->is_open &&
+            !claim->is_idle && !has_known_failures(outcome, claim->name) &&
+            count++ < CHECKS_NAMED) {
+            names = names == NULL ? claim->name : arena_printf(arena, "%s, %s", names, claim->name);
+        }
+    }
+    return count <= CHECKS_NAMED
+               ? names
+               : arena_printf(arena, "%s and %u more", names, count - CHECKS_NAMED);
+}
+
+/* One run shows neither that checks passed, nor the bugs of the other runs. */
+static void find_remarks(const struct plot_context *context, struct timeline *timeline)
+{
+    const struct outcome *outcome = context->outcome;
+    const struct outcome_cell *cell = timeline->cell->judged;
+    struct arena *arena = &context->data->arena;
+    if (cell == NULL || cell->status != EXIT_HELD || cell->fail > 0) {
+        return;
+    }
+    const struct outcome_findings *findings = outcome->cell_count == 1 ? outcome->findings : NULL;
+    for (uint32_t i = 0; findings != NULL && i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (finding->is_accepted && timeline->remark_count + 1 < REMARKS_MAX) {
+            timeline->remarks[timeline->remark_count++] = (struct remark){
+                arena_printf(arena, "\xe2\x9c\x97 known bug in %lld of %lld runs: %s",
+                             (long long)finding->runs, (long long)outcome->runs,
+                             finding->signature),
+                "left textcolor rgb '#B03A00'"};
+        }
+    }
+    const char *passed = passed_text(outcome, cell, arena);
+    if (passed != NULL) {
+        timeline->remarks[timeline->remark_count++] =
+            (struct remark){arena_printf(arena, "\xe2\x9c\x93 never failed: %s", passed),
+                            "left textcolor rgb '#00704F'"};
+    }
+}
+
+/* The replayed run tells most, then one that did not pass, one with a known bug, and one with
+ * failed requests. */
+static int interest_of(const struct report_run *run)
+{
+    return run->is_replayed     ? 4
+           : !is_pass(run)      ? 3
+           : run->has_known_bug ? 2
+           : run->failed > 0    ? 1
+                                : 0;
+}
+
+/* The first kept runs of a cell, with the most interesting one among them. */
 static uint32_t choose(const struct report_cell *cell, uint32_t wanted,
                        const struct report_run *chosen[TIMELINES_CELL])
 {
     uint32_t count = 0;
-    bool has_bad = false;
-    for (uint32_t i = 0; i < cell->kept_count && count < wanted; i++) {
-        chosen[count++] = &cell->kept[i];
-        has_bad |= !is_pass(&cell->kept[i]);
-    }
-    for (uint32_t i = count; i < cell->kept_count && !has_bad; i++) {
-        if (!is_pass(&cell->kept[i])) {
-            chosen[count - 1] = &cell->kept[i];
-            has_bad = true;
+    uint32_t best = 0;
+    for (uint32_t i = 0; i < cell->kept_count; i++) {
+        best = interest_of(&cell->kept[i]) > interest_of(&cell->kept[best]) ? i : best;
+        if (count < wanted) {
+            chosen[count++] = &cell->kept[i];
         }
+    }
+    if (count > 0 && best >= count) {
+        chosen[count - 1] = &cell->kept[best];
     }
     return count;
 }
@@ -210,7 +294,8 @@ static void add_lanes(struct figure *figure, struct report_data *data,
     plot_panel_add(figure, &panel);
     for (uint32_t lane = 0; lane < lanes; lane++) {
         const struct report_fault *fault = fault_of_lane(series, lane);
-        bool is_same = strcmp(fault->name, fault->action) == 0 || fault->action[0] == '\0';
+        bool is_same =
+            strcmp(fault->name, fault->action) == 0 || fault->action[0] == '\0' || fault->is_of_mix;
         const char *text = is_same
                                ? fault->name
                                : arena_printf(&data->arena, "%s (%s)", fault->name, fault->action);
@@ -452,6 +537,11 @@ static void add_panels(struct figure *figure, struct report_data *data,
     text_printf(script, "set multiplot\nset xrange [0:%.9g]\nset xtics nomirror out\n",
                 extent->end_s);
     uint32_t top = 58;
+    for (uint32_t i = 0; i < timeline->remark_count; i++) {
+        plot_label_add(figure, LEFT, top + 2, 13, timeline->remarks[i].style,
+                       timeline->remarks[i].text);
+        top += LANE;
+    }
     uint32_t lanes =
         timeline->series.lane_count > LANES_MAX ? LANES_MAX : timeline->series.lane_count;
     lanes += has_down ? 1 : 0;
@@ -482,7 +572,7 @@ static uint32_t height_of(const struct timeline *timeline, const struct extent *
     lanes += has_down ? 1 : 0;
     const uint32_t hops = timeline->hops.count > 0 ? HOP_QUANTITY_COUNT * (HOP_PANEL + 20) : 0;
     const uint32_t load = 210 + (extent->is_storm ? 140 : 0) + 140;
-    return 58 + (timeline->series.mark.text != NULL ? LANE : 0) +
+    return 58 + timeline->remark_count * LANE + (timeline->series.mark.text != NULL ? LANE : 0) +
            (lanes > 0 ? lanes * LANE + 10 : 0) + hops + (extent->has_load ? load : LANE) + 62;
 }
 
@@ -564,13 +654,17 @@ static bool load_all(struct plot_context *context, struct timeline *timelines, u
     for (uint32_t i = 0; i < data->cell_count; i++) {
         with_runs += data->cells[i].kept_count > 0 ? 1 : 0;
     }
-    uint32_t per_cell = with_runs * TIMELINES_CELL <= TIMELINES_MAX ? TIMELINES_CELL
-                        : with_runs * 2 <= TIMELINES_MAX            ? 2
-                                                                    : 1;
+    const uint32_t room = context->is_selected ? TIMELINES_MAX : TIMELINES_USUAL;
+    uint32_t per_cell = with_runs * TIMELINES_CELL <= room ? TIMELINES_CELL
+                        : with_runs * 2 <= room            ? 2
+                                                           : 1;
     uint32_t left_out = 0;
+    uint32_t unfeatured = 0;
     for (uint32_t i = 0; i < data->cell_count; i++) {
         const struct report_run *chosen[TIMELINES_CELL];
-        uint32_t number = choose(&data->cells[i], per_cell, chosen);
+        const bool is_featured = plot_is_featured(context, &data->cells[i]);
+        const uint32_t number = is_featured ? choose(&data->cells[i], per_cell, chosen) : 0;
+        unfeatured += !is_featured && data->cells[i].kept_count > 0 ? 1 : 0;
         for (uint32_t r = 0; r < number; r++) {
             if (*count == TIMELINES_MAX) {
                 left_out++;
@@ -583,6 +677,12 @@ static bool load_all(struct plot_context *context, struct timeline *timelines, u
             }
             (*count)++;
         }
+    }
+    if (unfeatured > 0) {
+        plot_note(context,
+                  "Charts of single runs omit %u of %u configurations. 'squall report --plot NAME' "
+                  "draws more of one kind, such as timeline.",
+                  unfeatured, with_runs);
     }
     if (left_out > 0) {
         plot_note(context, "Timelines: the first %u are shown, and %u more are omitted.", *count,
@@ -631,6 +731,7 @@ bool plot_timeline(struct plot_context *context, struct err *err)
     struct extent extent = {.latency_low = INFINITY, .latency_high = 0};
     for (uint32_t i = 0; i < count; i++) {
         struct hop_lines *hops = &timelines[i].hops;
+        find_remarks(context, &timelines[i]);
         extend(&extent, &timelines[i].series);
         is_fine = is_fine && hop_lines_load(hops, context->data, timelines[i].run, err);
         for (uint32_t k = 0; k < HOP_QUANTITY_COUNT; k++) {

@@ -96,7 +96,7 @@ static void add_script(struct chart *chart, double end_s, bool has_shade)
     for (uint32_t i = 0; i < chart->line_count; i++) {
         text_printf(script, "%s'data/%s-%u.csv' using 1:2 with lines linestyle %u title ",
                     i == 0 ? "" : ", \\\n", figure->name, i + 1, (i % GNUPLOT_LINES) + 1);
-        gnuplot_quote(script, chart->names[i], PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, chart->names[i]);
     }
     text_add(script, "\n");
 }
@@ -180,6 +180,7 @@ static bool draw_all(struct plot_context *context, const struct chart_kind *kind
         const struct report_cell *cell = &data->cells[i];
         const struct report_run *run = seed == NULL ? NULL : plot_run_of(cell, seed);
         run = run == NULL && cell->kept_count > 0 ? &cell->kept[0] : run;
+        run = plot_is_featured(context, cell) ? run : NULL;
         if (run != NULL && context->figures.count - before == FIGURES_MAX) {
             plot_note(context, "%s is shown for the first %u configurations only.", kind->title,
                       FIGURES_MAX);

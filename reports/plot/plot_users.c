@@ -292,7 +292,7 @@ static bool draw(struct plot_context *context, const struct sheet *sheet, struct
                     sheet->lines[i].has_interval ? ":($3 * 100):($4 * 100) with yerrorlines"
                                                  : " with linespoints",
                     i % GNUPLOT_LINES + 1, i < GNUPLOT_LINES ? "" : " linewidth 1");
-        gnuplot_quote(script, sheet->lines[i].cell->name, PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, sheet->lines[i].cell->name);
         text_add(script, i + 1 < sheet->count ? ", \\\n" : "\n");
     }
     struct plot_figure about = {

@@ -173,7 +173,7 @@ static void add_lines(struct figure *figure, const struct curves *curves, struct
         text_printf(script,
                     ", \\\n'data/visibility-%u.csv' using 1:2 with lines linestyle %u title ",
                     i + 1, i + 1);
-        gnuplot_quote(script, name_of(curves, i, data), PLOT_KEY_TITLE_MAX);
+        plot_key_title(script, name_of(curves, i, data));
     }
     text_add(script, "\n");
 }

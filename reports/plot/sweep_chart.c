@@ -3,6 +3,7 @@
  * Chooses the kind and the metrics of a sweep's chart. */
 #include "reports/plot/sweep_chart.h"
 
+#include "reports/plot/limits.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 
@@ -12,8 +13,7 @@
 #define CURVE_POINTS_MIN 3
 #define GRID_COLUMNS_MAX 10
 #define FEW_POINTS       4 /* bars compare several metrics of so few better than a grid */
-#define HEADING_LINES    3
-#define HEADING_LINE     20u
+#define HEADING          60U
 
 static bool fits_grid(const struct question *question)
 {
@@ -25,8 +25,7 @@ static bool fits_grid(const struct question *question)
            (fewer * more > FEW_POINTS || has_one_metric);
 }
 
-/* True if all configurations have the same figure, and none is marked. */
-static bool is_even(const struct question *question, const struct question_metric *metric)
+bool sweep_is_even(const struct question *question, const struct question_metric *metric)
 {
     bool is_so = true;
     for (uint32_t i = 0; i < question_point_count(question) && is_so; i++) {
@@ -52,10 +51,10 @@ struct sweep_chart sweep_chart_of(struct plot_context *context)
     for (const struct question_metric *metric = question->metrics;
          metric != NULL && chart.metric_count < SWEEP_METRICS_MAX; metric = metric->next) {
         /* The length of a bar adds nothing to "1 of 1". */
-        const bool adds_nothing = metric != question->metrics && is_even(question, metric);
+        const bool adds_nothing = metric != question->metrics && sweep_is_even(question, metric);
         if (metric->source != QUESTION_DETAIL && !adds_nothing &&
             (is_grid || !chart_is_all_or_nothing(question, metric))) {
-            chart.metrics[chart.metric_count++] = metric;
+            chart.metrics[chart.metric_count++] = limits_add(context, metric);
             titles =
                 arena_printf(arena, "%s%s%s", titles, *titles == '\0' ? "" : ", ", metric->title);
         }
@@ -63,55 +62,39 @@ struct sweep_chart sweep_chart_of(struct plot_context *context)
     chart.kind = is_grid                                         ? SWEEP_GRID
                  : chart.order != NULL && chart.metric_count > 0 ? SWEEP_CURVES
                                                                  : SWEEP_BARS;
-    /* Curves and grids mark every failed configuration, so they show any finding. */
-    const bool shows_finding = chart.kind != SWEEP_BARS || chart.metrics[0] == question->metrics;
-    chart.heading = shows_finding ? chart_title(context->outcome, arena) : titles;
+    char *heading = arena_printf(arena, "%s by configuration", titles);
+    const bool is_word = strcspn(titles, "0123456789.") >= strcspn(titles, " "); /* not "p99" */
+    heading[0] = (char)(is_word ? toupper((unsigned char)heading[0]) : heading[0]);
+    chart.heading = heading;
     chart.about = (struct plot_figure){.title = arena_printf(arena, "Results: %s", titles),
                                        .caption = "Each figure covers all seeds.",
                                        .is_overview = chart.kind != SWEEP_BARS};
     return chart;
 }
 
-/* The bytes of the heading's first line. */
-static size_t line_length(const char *heading)
+double sweep_extent(const struct question_metric *metric)
 {
-    size_t length = strnlen(heading, PLOT_HEADING_MAX + 1);
-    if (length <= PLOT_HEADING_MAX) {
-        return length;
-    }
-    /* A number stays with its unit. */
-    while (length > 1 &&
-           (heading[length - 1] != ' ' || isdigit((unsigned char)heading[length - 2]))) {
-        length--;
-    }
-    return length > 1 ? length : 1 + strcspn(heading + 1, " ");
+    const bool is_rate = metric->source == QUESTION_MEASURED && metric->is_share &&
+                         metric->figures[0].text != NULL && metric->figures[0].value > 0.5;
+    const bool has_line = metric->source == QUESTION_ESTIMATE && metric->limit_count > 0;
+    return metric->source == QUESTION_CHECK || is_rate ? 1 : has_line ? metric->limits[0].value : 0;
 }
 
 uint32_t sweep_begin(struct figure *figure, const struct plot_context *context, const char *heading,
                      const char *key, uint32_t height)
 {
     struct report_data *data = context->data;
-    const char *lines[HEADING_LINES];
-    uint32_t count = 0;
-    for (; *heading != '\0' && count < HEADING_LINES; count++) {
-        const size_t length = count + 1 < HEADING_LINES ? line_length(heading) : strlen(heading);
-        lines[count] =
-            plot_short(data, arena_strndup(&data->arena, heading, length), PLOT_HEADING_MAX + 4);
-        heading += length;
-    }
-    const uint32_t top = count * HEADING_LINE + 40;
-    figure_init(figure, context->folder, PLOT_ANSWER, context->format, SWEEP_WIDTH, top + height);
-    for (uint32_t i = 0; i < count; i++) {
-        plot_label_add(figure, SWEEP_MARGIN, 22 + i * HEADING_LINE, 15, "left", lines[i]);
-    }
-    plot_label_add(figure, SWEEP_MARGIN, top - 16, 12, "left textcolor rgb '#555555'",
+    figure_init(figure, context->folder, PLOT_ANSWER, context->format, SWEEP_WIDTH,
+                HEADING + height);
+    plot_label_add(figure, SWEEP_MARGIN, 22, 15, "left", heading);
+    plot_label_add(figure, SWEEP_MARGIN, HEADING - 16, 12, "left textcolor rgb '#555555'",
                    arena_printf(&data->arena, "%s: %s", data->scenario, key));
     plot_panel_add(figure, &(struct plot_panel){0, 0, figure->width, figure->height});
     text_printf(&figure->script,
                 "unset border\nunset tics\nunset grid\nunset key\nset xrange [0:%u]\n"
                 "set yrange [%u:0]\n",
                 figure->width, figure->height);
-    return top;
+    return HEADING;
 }
 
 int sweep_color(enum chart_verdict verdict)

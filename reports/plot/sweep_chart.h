@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The chart of a sweep's figures, and what its three kinds share. Its title is the finding. A
- * figure is orange if it fails, grey if it is undecided, and otherwise blue. */
+ * The chart of a sweep's figures, and what its three kinds share. A figure
+ * is orange if it fails, grey if it is undecided, and otherwise blue. */
 #ifndef SQUALL_REPORTS_SWEEP_CHART_H
 #define SQUALL_REPORTS_SWEEP_CHART_H
 
@@ -35,6 +35,11 @@ struct sweep_chart {
 struct sweep_chart sweep_chart_of(struct plot_context *context);
 bool sweep_curves_draw(const struct sweep_chart *chart, struct err *err);
 bool sweep_grid_draw(const struct sweep_chart *chart, struct err *err);
+
+/* True if all configurations have the same figure, and none is marked. */
+bool sweep_is_even(const struct question *question, const struct question_metric *metric);
+/* The value that the scale of a metric's bars must reach, apart from its figures. */
+double sweep_extent(const struct question_metric *metric);
 
 /* Starts the figure, with its heading and a line that explains it. `height` is the room below
  * these, and the result is where that room begins. Coordinates are CSS pixels from the upper left

@@ -228,7 +228,7 @@ bool sweep_curves_draw(const struct sweep_chart *chart, struct err *err)
     uint32_t top = sweep_begin(
         &drawing.figure, chart->context, chart->heading,
         arena_printf(chart->arena, "The axis has one step per tested value.%s%s",
-                     has_limit ? " Dashed lines are thresholds." : "", sweep_key(has_verdict)),
+                     has_limit ? " Dashed lines are limits." : "", sweep_key(has_verdict)),
         chart->metric_count * (TITLE + panel + 12) + AXIS - 12);
     text_init(&drawing.csv);
     text_add(&drawing.csv, "x_px,y_px,line_y_px,color,configuration,metric,value\n");

@@ -50,7 +50,7 @@ static struct side side_of(const char *const *names, uint32_t count, uint32_t st
 }
 
 /* The verdict's color, mixed with white so that black text is legible on it. A higher value is a
- * darker blue. */
+ * stronger blue. */
 static int fill_of(const struct grid *grid, enum chart_verdict verdict, double value)
 {
     const double span = grid->range.high - grid->range.low;
@@ -170,7 +170,8 @@ bool sweep_grid_draw(const struct sweep_chart *chart, struct err *err)
     const char *lines = "";
     for (uint32_t i = 0; i < chart->metric_count; i++) {
         const struct question_metric *metric = chart->metrics[i];
-        lines = arena_printf(chart->arena, "%s%s%s", lines, i == 0 ? "" : ", then ", metric->title);
+        lines = arena_printf(chart->arena, "%s%s%s", lines, i == 0 ? "each box shows: " : ", then ",
+                             metric->title);
         if (metric->limit_count == 1) {
             lines = arena_printf(chart->arena, "%s (%s)", lines, metric->limits[0].text);
         }
@@ -183,8 +184,8 @@ bool sweep_grid_draw(const struct sweep_chart *chart, struct err *err)
                    arena_printf(chart->arena, "%s%s",
                                 grid.range.high <= grid.range.low ? ""
                                 : chart->metric_count == 1
-                                    ? "A darker blue is a higher value."
-                                    : "A darker blue is a higher first line.",
+                                    ? "A stronger blue is a higher value."
+                                    : "A stronger blue is a higher first line.",
                                 sweep_key(has_verdict)));
     text_init(&grid.csv);
     text_add(&grid.csv, "left_px,right_px,y_px,color,configuration,metric,value\n");

@@ -12,14 +12,16 @@ void story_write_text(const struct story *story, struct text *out);
 /* A sequence diagram for Mermaid, as GitHub and GitLab draw it in a ticket. */
 void story_write_mermaid(const struct story *story, struct text *out);
 
-enum story_form {
-    STORY_ALONE,  /* a standalone file, with light and dark themes */
-    STORY_WIDE,   /* inside a page that has story_style */
-    STORY_NARROW, /* the same, for 400 pixels */
-};
+#define STORY_LABEL "Sequence of events, from top to bottom"
+
+enum story_form { STORY_WIDE, STORY_NARROW };
 extern const char story_style[];
-/* A space-time diagram: time goes down, not to scale. */
-void story_write_svg(const struct story *story, enum story_form form, struct text *out);
+uint32_t story_width(enum story_form form);
+/* Adds the elements of a space-time diagram, for an SVG element of the class "story". Time goes
+ * down, not to scale, and details are only counted. Returns the height; 0: there is no event. */
+uint32_t story_draw(const struct story *whole, enum story_form form, struct text *out);
+/* The wide diagram as a file, with light and dark themes. */
+void story_write_svg(const struct story *story, struct text *out);
 
 /* Chrome's JSON, which ui.perfetto.dev reads: a process is a node or a load. */
 void story_write_perfetto(const struct story *story, struct text *out);

@@ -170,7 +170,7 @@ static void write_form(const struct arguments *arguments, const struct story *st
         story_write_mermaid(story, out);
         return;
     case FORM_SVG:
-        story_write_svg(story, STORY_ALONE, out);
+        story_write_svg(story, out);
         return;
     case FORM_PERFETTO:
         story_write_perfetto(story, out);

@@ -127,6 +127,8 @@ void trace_add_operation(struct text *out, const struct world *world,
     if (operation->outcome == SQ_OUTCOME_INFO && world->end != WORLD_RUNNING &&
         operation->completed == world_now(world)) {
         text_add(out, " -> cut off by the end of the run"); /* see history_close */
+    } else if (operation->outcome == SQ_OUTCOME_INFO && operation->status == SQ_E_CRASH) {
+        text_add(out, " -> error, outcome unknown"); /* Maelstrom's word suggests a node's crash */
     } else if (operation->outcome != SQ_OUTCOME_OK || operation->kind != SQ_KV_READ || is_http) {
         text_printf(out, " -> %s", status_word(operation->status));
     } else if (operation->result == 0) {

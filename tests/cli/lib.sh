@@ -404,7 +404,7 @@ interference_files()
     sh "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
 }
 
-# renders SVG...: librsvg draws each file without a complaint.
+# renders SVG...: librsvg draws each file without a complaint, and nothing lies outside its frame.
 renders()
 {
     local picture
@@ -415,6 +415,7 @@ renders()
     for picture; do
         expect 0 '!.' -- rsvg-convert --width 200 --output "$work/.rendered.png" "$picture"
     done
+    expect 0 '!.' -- "$root/tests/docs/overflow.py" "$@"
 }
 
 # broken_plugin: builds broken.so for broken.yaml.

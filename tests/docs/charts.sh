@@ -37,11 +37,10 @@ for name; do
         awk '/^```/ { inside = $2 == "spike.yaml"; next } inside' "$root/README.md" >spike.yaml
         run spike.yaml 1
         "$squall" report spike --plot arms >/dev/null
-        cp out/spike/report/img/arms-1-1.svg "$images/metastable.svg"
+        cp out/spike/report/img/arms-1-*.svg "$images/metastable.svg"
     else
         run "$name" 0
         "$squall" report "$name" >/dev/null
-        "$root/tests/docs/lead_picture.py" "out/$name/report" >picture.svg
-        mv picture.svg "$images/gallery/$name.svg"
+        sed 's/^[[:space:]]*//; /^$/d' "out/$name/report/first.svg" >"$images/gallery/$name.svg"
     fi
 done

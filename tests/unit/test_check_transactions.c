@@ -37,7 +37,9 @@ TEST(check_transactions, a_write_skew_is_told_as_a_cycle_when_both_have_ended)
     REQUIRE(found != NULL);
     CHECK_SNAPSHOT(found->message, "G2-item ... #0 ... #1 ... 6 ... 1 ... #1 ... #0 ... 5 ... 2");
     CHECK_EQUAL(found->time_ns, 4 * NS_PER_MS);
-    CHECK_EQUAL(found->operation_count, 2);
+    CHECK_EQUAL(found->operation_count, 3);
+    CHECK(found->operations[0] != found->operations[1]);
+    CHECK_EQUAL(found->operations[2], found->operations[0]);
     fixture_release(&f);
     skew("snapshot-isolation");
     CHECK_SOUND(&f);

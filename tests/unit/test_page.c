@@ -5,6 +5,7 @@
 #include "tests/unit/snapshot.h"
 
 #include "analysis/answer/chart_facts.h"
+#include "analysis/outcome/reach.h"
 #include "reports/html/page.h"
 #include "sim/base/base.h"
 
@@ -274,6 +275,20 @@ TEST(page, ends_the_finding_at_the_first_full_stop_outside_quotes)
         (void)snprintf(answer, sizeof(answer), "%s%s", rows[i][0], rows[i][1]);
         CHECK_EQUAL(chart_finding_length(answer), strlen(rows[i][0]));
     }
+}
+
+TEST(page, shows_the_warning_about_a_weak_pass_above_the_folds)
+{
+    struct stage stage;
+    struct judged judged;
+    const struct outcome_reach reach = {.warning = "<weak>"};
+    stage_open(&stage);
+    judge(&judged, EXIT_HELD);
+    judged.outcome.reach = &reach;
+    stage.page.outcome = &judged.outcome;
+    CHECK(section_caveats(&stage.page, NULL));
+    CHECK(shows(&stage, "&lt;weak&gt;"));
+    stage_close(&stage);
 }
 
 TEST(page, tells_real_code_from_models)

@@ -1408,7 +1408,7 @@ static void add_story(struct lab *lab, uint32_t machines, const char *service, c
     add_needing(lab, machines, service, is_any ? 1 : machines / 2 + 1, share, measured);
 }
 
-TEST(report, stories_are_named_at_their_ends_and_the_heading_is_the_finding)
+TEST(report, stories_are_named_at_their_ends)
 {
     static const uint32_t machines[] = {1, 3, 5, 7, 9};
     static const double measured[] = {1e-2, 3.3e-4, 4e-5, 3e-5, 3e-5};
@@ -1426,7 +1426,7 @@ TEST(report, stories_are_named_at_their_ends_and_the_heading_is_the_finding)
     CHECK(file_has(lab.report, gp, "set label 'common-cause: 40 min' at screen"));
     CHECK(!file_has(lab.report, gp, "title 'any-copy"));
     CHECK(!file_has(lab.report, gp, "share"));
-    CHECK_FILE_EXCERPT(lab.report, gp, " 9 ... any-copy, 16 min ... real-code'");
+    CHECK(file_has(lab.report, gp, "set label 'real-code: 16 min"));
     /* The curve has a line, and an inset shows the confidence intervals. */
     CHECK(file_has(lab.report, gp, "'data/fleet-3-measured.csv' using 1:($2 * 1) with lines"));
     CHECK_FILE_EXCERPT(lab.report, gp, "minutes ... CI");
@@ -1445,9 +1445,7 @@ TEST(report, variants_of_the_last_service_are_set_against_each_other)
     REQUIRE(lab_open(&lab, "fleets"));
     add_fleets(&lab);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK_FILE_EXCERPT(
-        lab.report, "plot/fleet-downtime.gp",
-        " 5 ... 5.2 min ... majority, shocks.share=0% ...  min ... shocks.share=1%'");
+    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "majority, shocks.share=0%: 5.2 min"));
     CHECK_FILE_EXCERPT(lab.report, "plot/fleet-map-1.gp", "'any-copy ... 2.0 ... 10.0 ... '");
     CHECK(file_mentions(lab.report, "plot/fleet-ratio.gp", "set label ' ...  18  ... '"));
     CHECK_FILE_EXCERPT(lab.report, "plot/fleet-linear.gp", "set label ' ...  5 ... '");
@@ -1465,8 +1463,8 @@ TEST(report, codes_are_named_by_what_they_need)
     }
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(file_mentions(lab.report, "plot/fleet-downtime.gp", "'6 ... 9' 9"));
-    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-downtime.gp",
-                       " 10 min ... 4 ... 6, 38 s ... 6 ... 9'");
+    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "set label '10 min' at first 6,"));
+    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "set label 'data: 38 s'"));
     lab_close(&lab);
 }
 

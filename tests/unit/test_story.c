@@ -499,7 +499,7 @@ TEST(story, texts_of_others_stay_texts_in_every_form)
     struct text out;
     make_hostile(&story);
     text_init(&out);
-    story_write_svg(&story, STORY_ALONE, &out);
+    story_write_svg(&story, &out);
     CHECK(strstr(text_of(&out), "<script>") == NULL);
     CHECK(strstr(text_of(&out), "&lt;/svg&gt;") != NULL);
     text_clear(&out);
@@ -539,6 +539,54 @@ TEST(story, chosen_events_stand_in_the_order_of_their_times)
     CHECK_EQUAL(story_at(&chosen, 2)->start_ns, 100);
     story_release(&chosen);
     story_release(&whole);
+}
+
+/* A write whose text needs several rows, a fault of the leader n2, and a note of n1. */
+static void make_failure(struct story *story, const char *text)
+{
+    story_init(story);
+    story_add_lane(story, "n1", false);
+    story_add_lane(story, "n2", false);
+    story_add_lane(story, "users", true);
+    struct story_event *event = story_add(story, STORY_OPERATION, 2, 1);
+    event->relevance = STORY_PROOF;
+    event->cycle_place = 2;
+    story_set_text(story, event, text);
+    event = story_add(story, STORY_FAULT, STORY_NOBODY, 2);
+    event->targets[event->target_count++] = 1;
+    event->hits_leader = true;
+    story_add(story, STORY_NOTE, 0, 3)->relevance = STORY_DETAIL;
+    story_add(story, STORY_FINDING, STORY_NOBODY, 4);
+}
+
+TEST(story, a_stored_story_keeps_its_proof_and_loses_its_details_in_a_diagram)
+{
+    char text[601] = "";
+    struct story story;
+    struct story again;
+    struct story drawn;
+    struct vec moments;
+    for (size_t i = 0; i + 2 < sizeof(text); i += 2) {
+        memcpy(text + i, "\xc3\xa9", 3);
+    }
+    make_failure(&story, text);
+    story_init(&again);
+    story_init(&drawn);
+    vec_init(&moments, sizeof(struct result_moment), RESULT_MOMENTS_MAX);
+    moments_of(&story, &moments);
+    moments_read(&moments, &again);
+    story_condense(&again, &drawn);
+    REQUIRE(drawn.events.count == 3 && drawn.lanes.count == 2);
+    CHECK_TEXT(story_text(&drawn, story_at(&drawn, 0)), text);
+    CHECK_EQUAL(story_at(&drawn, 0)->relevance, STORY_PROOF);
+    CHECK_EQUAL(story_at(&drawn, 0)->cycle_place, 2);
+    CHECK(story_at(&drawn, 1)->hits_leader && story_at(&drawn, 1)->target_count == 1);
+    CHECK_TEXT(story_lane_name(&drawn, story_at(&drawn, 1)->targets[0]), "n2");
+    CHECK_EQUAL(drawn.left_out[STORY_NOTE], 1);
+    vec_release(&moments);
+    story_release(&drawn);
+    story_release(&again);
+    story_release(&story);
 }
 
 TEST(story, rows_are_the_same_story)

@@ -336,10 +336,13 @@ static void add_explanation(struct text *out, const struct disk_causes *causes)
 }
 
 static void insert_call(const struct survey_call *call, const struct text *words,
-                        struct story *story)
+                        enum story_relevance relevance, struct story *story)
 {
-    const struct story_event event = {
-        .kind = STORY_DISK, .who = call->node, .start_ns = call->at_ns, .is_lost = true};
+    const struct story_event event = {.kind = STORY_DISK,
+                                      .who = call->node,
+                                      .start_ns = call->at_ns,
+                                      .is_lost = true,
+                                      .relevance = relevance};
     story_insert(story, &event, text_of(words));
 }
 
@@ -352,7 +355,7 @@ static void show_call(const struct survey_call *call, const char *remark, struct
         text_printf(&words, ", which failed with %s", error_of(call));
     }
     text_add(&words, remark);
-    insert_call(call, &words, story);
+    insert_call(call, &words, STORY_CONTEXT, story);
     text_release(&words);
 }
 
@@ -440,7 +443,8 @@ void disk_causes_add_to_story(const struct disk_causes *causes, struct story *st
                     causes->items[i].outcome == SYMPTOM_CURED ? "CAUSE" : "possible cause",
                     fate_names[damage->fate]);
         add_action(&words, &damage->call);
-        insert_call(&damage->call, &words, story);
+        insert_call(&damage->call, &words,
+                    causes->items[i].outcome == SYMPTOM_CURED ? STORY_PROOF : STORY_CONTEXT, story);
     }
     text_release(&words);
 }

@@ -192,6 +192,12 @@ bool failure_trace_is_command(const struct run_spec *spec, const char *check)
     return i < spec->check_count;
 }
 
+bool failure_trace_is_check_line(const struct run_spec *spec, const char *line)
+{
+    char name[RESULT_NAME_SIZE];
+    return sscanf(line, "[%63[^]]", name) == 1 && failure_trace_is_command(spec, name);
+}
+
 /* The events of a request's story are already in order, so it gets only the explanation. */
 static void explain_pauses(const struct seed_request *telling, const struct pause_story *pauses,
                            int64_t until_ns, struct story *story)

@@ -40,6 +40,8 @@ uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t e
 
 /* True if the check runs a command. Its story is that of a fault, or else of a request. */
 bool failure_trace_is_command(const struct run_spec *spec, const char *check);
+/* The lines of such a command start with the check's name in brackets. */
+bool failure_trace_is_check_line(const struct run_spec *spec, const char *line);
 
 /* Fills an initialised story. The runner's world must have just made the run. Afterwards it may
  * hold another run. Returns true if the story has a cause on disk. */

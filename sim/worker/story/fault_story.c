@@ -11,6 +11,7 @@
 #include "sim/base/units.h"
 #include "sim/host/program/program.h"
 #include "sim/worker/run/rerun.h"
+#include "sim/worker/story/role_lines.h"
 #include "sim/worker/story/scene.h"
 #include "sim/worker/story/surroundings.h"
 #include "sim/worker/story/disk_cause_text.h"
@@ -21,6 +22,9 @@
 #define OUTPUT_LINES_MAX 65536
 #define OUTPUT_LINE_SIZE 180
 #define SUSPECTS_SHOWN   12
+#define CHECK_LINES_MAX  4
+#define COMMAND_MAX      80 /* bytes of a command that a reader can take in */
+#define CHECKS_NS        NS_PER_S
 
 struct recording {
     struct trace_sink sink;
@@ -28,16 +32,10 @@ struct recording {
     struct exchanges exchanges;
     struct surroundings surroundings;
     struct story output;
+    struct story checks; /* the output of the checks' commands */
     struct disk_survey disks;
     char step[OUTPUT_LINE_SIZE]; /* at which the guilty fault began */
 };
-
-/* The lines of a check's command start with its name in brackets. */
-static bool is_of_check(const struct run_spec *spec, const char *line)
-{
-    char name[RESULT_NAME_SIZE];
-    return sscanf(line, "[%63[^]]", name) == 1 && failure_trace_is_command(spec, name);
-}
 
 static void keep_step(struct recording *recording, const struct sq_fault_event *fault)
 {
@@ -62,20 +60,24 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     if (record->kind != TRACE_LOG || record->word != TRACE_OUTPUT || subject == NULL ||
         world->trace.is_starting || record->time_ns < recording->exchanges.from_ns ||
         record->time_ns > recording->exchanges.until_ns ||
-        recording->output.events.count == OUTPUT_LINES_MAX || is_of_check(world->spec, subject)) {
+        recording->output.events.count == OUTPUT_LINES_MAX) {
         return;
     }
+    const bool is_check = failure_trace_is_check_line(world->spec, subject);
+    struct story *lines = is_check ? &recording->checks : &recording->output;
     message_text_excerpt(line + start, sizeof(line) - start, subject);
-    if (line[start] != '\0') {
-        struct story_event *event =
-            story_add(&recording->output, STORY_NOTE, record->node, record->time_ns);
+    if (line[start] != '\0' && lines->events.count < OUTPUT_LINES_MAX) {
+        struct story_event *event = story_add(lines, STORY_NOTE, record->node, record->time_ns);
         event->start_order = event->end_order = world->trace.count;
-        story_set_text(&recording->output, event, line);
+        story_set_text(lines, event, is_check ? line + start : line);
     }
 }
 
-static void record(struct recording *recording, struct guilt *guilt)
+/* Also gives the story its lanes, and the lines in which programs announce their roles. */
+static void record(struct recording *recording, struct guilt *guilt, struct story *story)
 {
+    const struct focus focus = {.until_ns = guilt->violation.time_ns};
+    struct role_lines roles;
     const struct seed_request *run = guilt->run;
     const struct result_fault *fault = guilt_fault(guilt);
     struct world *world = run->runner->world;
@@ -83,7 +85,13 @@ static void record(struct recording *recording, struct guilt *guilt)
     rerun_begin(run);
     guilt_shorten(guilt);
     story_init(&recording->output);
+    story_init(&recording->checks);
     surroundings_add_lanes(world, &recording->output);
+    surroundings_add_lanes(world, &recording->checks);
+    surroundings_add_lanes(world, story);
+    if (guilt->is_command) {
+        role_lines_begin(&roles, world, &focus);
+    }
     surroundings_begin(&recording->surroundings, world);
     exchanges_begin(&recording->exchanges, world);
     disk_survey_begin(&recording->disks, world, NULL);
@@ -94,6 +102,9 @@ static void record(struct recording *recording, struct guilt *guilt)
     recording->surroundings.until_ns = guilt->violation.time_ns;
     world_run(world, INT64_MAX, UINT64_MAX);
     trace_sink_remove(&world->trace, &recording->sink);
+    if (guilt->is_command) {
+        role_lines_end_unknown(&roles, story);
+    }
     disk_survey_end(&recording->disks);
     exchanges_end(&recording->exchanges);
     surroundings_end(&recording->surroundings);
@@ -161,6 +172,45 @@ static const char *complaint_of(const struct guilt *guilt)
     return output + strspn(output, "\n |");
 }
 
+/* Shows the failed command, and what the checks printed on other nodes at that time. */
+static void write_checks(const struct recording *recording, struct story *story)
+{
+    const struct result_violation *violation = &recording->guilt->violation;
+    const struct run_spec *spec = recording->guilt->run->spec;
+    const struct story *checks = &recording->checks;
+    for (uint32_t i = 0, count = 0; i < checks->events.count && count < CHECK_LINES_MAX; i++) {
+        const struct story_event *line = story_at(checks, i);
+        const char *text = story_text(checks, line);
+        if (line->start_ns >= violation->time_ns - CHECKS_NS && line->who != violation->node &&
+            !text_glob("[*] started", text)) {
+            story_pin(story, line, text);
+            count++;
+        }
+    }
+    for (uint32_t i = 0; i < spec->check_count && violation->node < spec->node_count; i++) {
+        if (spec->checks[i].command != NULL &&
+            strcmp(spec->checks[i].name, violation->check) == 0) {
+            const char *command = spec->checks[i].command->text;
+            const uint64_t order = recording->exchanges.world->trace.count;
+            char text[OUTPUT_LINE_SIZE] = "fails the command of the check";
+            if (strlen(command) <= COMMAND_MAX && strchr(command, '\n') == NULL) {
+                (void)snprintf(text, sizeof(text), "fails the command: %s", command);
+            }
+            story_pin(story,
+                      &(struct story_event){.kind = STORY_NOTE,
+                                            .relevance = STORY_PROOF,
+                                            .who = violation->node,
+                                            .whom = STORY_NOBODY,
+                                            .operation = STORY_NOBODY,
+                                            .start_ns = violation->time_ns,
+                                            .end_ns = violation->time_ns,
+                                            .start_order = order,
+                                            .end_order = order},
+                      text);
+        }
+    }
+}
+
 static void write_finding(const struct guilt *guilt, struct story *story)
 {
     char complaint[OUTPUT_LINE_SIZE];
@@ -200,9 +250,8 @@ void fault_story_make(struct guilt *guilt, struct story *story)
                           .end_ns = guilt->violation.time_ns,
                           .order = UINT64_MAX,
                           .complaint = complaint_of(guilt)};
-    record(&recording, guilt);
     story_init(&whole);
-    surroundings_add_lanes(guilt->run->runner->world, &whole);
+    record(&recording, guilt, &whole);
     write_faults(&recording, &scene, &whole);
     scene_choose(&scene);
     surroundings_write_nodes(&recording.surroundings,
@@ -214,12 +263,16 @@ void fault_story_make(struct guilt *guilt, struct story *story)
     if (guilt_fault(guilt) != NULL) {
         disk_calls_add_to_story(&recording.disks, scene.start_ns, &whole);
     }
+    if (guilt->is_command) {
+        write_checks(&recording, &whole);
+    }
     write_finding(guilt, &whole);
     guilt_explain(guilt, recording.step, &whole.explanation);
     explain_reruns(guilt, &scene, &whole);
     story_choose(&whole, 0, story);
     story_release(&whole);
     story_release(&recording.output);
+    story_release(&recording.checks);
     disk_survey_release(&recording.disks);
     surroundings_release(&recording.surroundings);
     exchanges_release(&recording.exchanges);

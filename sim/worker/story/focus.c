@@ -4,12 +4,17 @@
 #include "sim/base/order.h"
 #include "sim/core/net.h"
 #include "sim/host/node.h"
+#include "sim/host/program/recurring.h"
+#include "sim/spec/check_kind.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #define BEFORE_NS       INT64_C(1000000000) /* how far back a node's messages are relevant */
-#define INTERRUPTED_MAX 4                   /* of the latest such writes */
+#define QUOTE_MIN       8                   /* a shorter line can match an unrelated message */
+#define QUOTE_MAX       60                  /* a message may shorten a longer line */
+#define QUOTE_PART      32
+#define INTERRUPTED_MAX 4 /* of the latest such writes */
 
 static void add_key(struct focus *focus, uint64_t key, uint64_t value)
 {
@@ -98,13 +103,24 @@ static void add_interrupted_writes(struct focus *focus, const struct vec *operat
     }
 }
 
+/* The list of a cycle ends with its first operation (check_conclude). */
+static bool is_cycle(const struct result_violation *violation)
+{
+    const uint32_t count = violation->operation_count;
+    return count > 2 && violation->operations[count - 1] == violation->operations[0];
+}
+
 void focus_init(struct focus *focus, const struct world *world,
                 const struct result_violation *violation)
 {
     const struct vec *operations = &world->history.operations;
-    *focus = (struct focus){
-        .from_ns = violation->time_ns, .until_ns = violation->time_ns, .node = violation->node};
-    for (uint32_t i = 0; i < violation->operation_count; i++) {
+    *focus = (struct focus){.from_ns = violation->time_ns,
+                            .until_ns = violation->time_ns,
+                            .node = violation->node,
+                            .is_cycle = is_cycle(violation),
+                            .is_death = check_has(violation->check, CHECK_DEATH)};
+    memcpy(focus->message, violation->message, sizeof(focus->message));
+    for (uint32_t i = 0; i + (focus->is_cycle ? 1 : 0) < violation->operation_count; i++) {
         if (violation->operations[i] >= operations->count) {
             continue;
         }
@@ -149,6 +165,33 @@ enum story_weight focus_weight(const struct focus *focus, const struct sq_operat
         is_near = is_near || has_key(focus, operation->steps[i].key);
     }
     return is_near ? STORY_NEAR : STORY_ASIDE;
+}
+
+uint32_t focus_cycle_place(const struct focus *focus, const struct sq_operation *operation)
+{
+    for (uint32_t i = 0; focus->is_cycle && i < focus->operation_count; i++) {
+        if (focus->operations[i] == operation->id) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+enum story_relevance focus_line_relevance(const struct focus *focus, const char *line)
+{
+    line += strspn(line, " \t");
+    const size_t length = strlen(line);
+    const size_t size = strlen(focus->message);
+    const size_t part = min_u64(length, QUOTE_PART);
+    const bool is_error = recurring_is_error(line);
+    /* A message may omit the time at the start of a line, or shorten its end. */
+    const bool is_quoted =
+        length >= QUOTE_MIN &&
+        (memmem(focus->message, size, line, min_u64(length, QUOTE_MAX)) != NULL ||
+         memmem(focus->message, size, line + length - part, part) != NULL);
+    return is_quoted && (is_error || !focus->is_death) ? STORY_PROOF
+           : is_error                                  ? STORY_CONTEXT
+                                                       : STORY_DETAIL;
 }
 
 bool focus_is_carried(const struct focus *focus, const struct packet *packet)

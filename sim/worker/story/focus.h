@@ -23,6 +23,9 @@ struct focus {
     uint32_t node; /* the node that shows the violation, or SQ_NODE_NONE */
     uint32_t operations[RESULT_OPERATIONS_MAX];
     uint32_t operation_count; /* 0: the violation concerns only the nodes' internal protocol */
+    bool is_cycle;            /* each operation must precede the next one, and the last the first */
+    bool is_death;            /* its message quotes the last output, whatever that says */
+    char message[RESULT_MESSAGE_SIZE]; /* of the violation */
     struct focus_key keys[FOCUS_KEYS_MAX];
     uint32_t key_count;
     struct node_set others; /* nodes of unrelated shards */
@@ -33,6 +36,11 @@ void focus_init(struct focus *focus, const struct world *world,
                 const struct result_violation *violation);
 /* How closely the operation is related to the violation. */
 enum story_weight focus_weight(const struct focus *focus, const struct sq_operation *operation);
+/* The operation's place in the violation's cycle, from 1; 0: there is none. */
+uint32_t focus_cycle_place(const struct focus *focus, const struct sq_operation *operation);
+/* A line that the violation quotes is its proof. Other lines are details, unless they report an
+ * error. */
+enum story_relevance focus_line_relevance(const struct focus *focus, const char *line);
 /* Does the message have a key and its new value? */
 bool focus_is_carried(const struct focus *focus, const struct packet *packet);
 /* Do the words name one of the keys? */

@@ -116,6 +116,10 @@ static void on_invoke(struct recorder *recorder, const struct trace_record *reco
         add(recorder, STORY_OPERATION, weight, lane_of(recorder, record->node), record->time_ns);
     if (event != NULL) {
         event->operation = (uint32_t)operation->id;
+        if (weight == STORY_SHOWS) {
+            event->relevance = STORY_PROOF;
+            event->cycle_place = focus_cycle_place(recorder->focus, operation);
+        }
         set_operation(recorder, event, operation);
         map_put(&recorder->operations, operation->id, keep_open(recorder, event));
         recorder->shown += weight == STORY_SHOWS ? 1 : 0;
@@ -534,6 +538,7 @@ static void on_fault(struct recorder *recorder, const struct trace_record *recor
             : NULL;
     if (event != NULL) {
         event->start_order = recorder->order;
+        surroundings_set_targets(recorder->world, fault, event);
         trace_add_action(&recorder->words, fault);
         event->weight = add_target(recorder, fault->target) ? STORY_CAUSE : STORY_ASIDE;
         if (fault->step != NULL) {
@@ -603,6 +608,7 @@ static void watch_role(struct recorder *recorder, const struct trace_record *rec
                 record->time_ns);
         if (event != NULL) {
             event->value = role;
+            event->relevance = recorder->focus != NULL ? STORY_DETAIL : STORY_CONTEXT;
             set_words(recorder, event);
         }
     }
@@ -662,6 +668,8 @@ static void on_log(struct recorder *recorder, const struct trace_record *record,
         add(recorder, STORY_NOTE, is_near || is_own_output ? STORY_NEAR : STORY_ASIDE, record->node,
             record->time_ns);
     if (event != NULL) {
+        event->relevance =
+            is_own_output ? focus_line_relevance(recorder->focus, line) : STORY_CONTEXT;
         story_set_text(recorder->story, event, is_own_output ? output : line);
     }
 }

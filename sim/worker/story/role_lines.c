@@ -11,6 +11,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/program/log_topic.h"
+#include "sim/worker/story/failure_trace.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -112,7 +113,8 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     }
     /* squall's own lines about roles explain no change. */
     if (record->kind == TRACE_LOG && subject != NULL && record->word != TRACE_DETAIL &&
-        record->extra != LOG_ROLE && record->extra != LOG_FAILOVER) {
+        record->extra != LOG_ROLE && record->extra != LOG_FAILOVER &&
+        !failure_trace_is_check_line(world->spec, subject)) {
         on_line(node, record->time_ns, subject);
     }
 }
@@ -128,14 +130,17 @@ void role_lines_begin(struct role_lines *lines, struct world *world, const struc
     trace_sink_add(&world->trace, &lines->sink);
 }
 
-static void add_line(struct story *story, uint32_t who, const struct role_line *line)
+static void add_line(struct story *story, uint32_t who, const struct role_line *line,
+                     enum story_relevance relevance)
 {
     char text[LINE_BYTES + 8];
     if (line->text[0] != '\0') {
         (void)snprintf(text, sizeof(text), "log: %s", line->text);
-        story_insert(story,
-                     &(struct story_event){.kind = STORY_NOTE, .who = who, .start_ns = line->at_ns},
-                     text);
+        story_insert(
+            story,
+            &(struct story_event){
+                .kind = STORY_NOTE, .who = who, .start_ns = line->at_ns, .relevance = relevance},
+            text);
     }
 }
 
@@ -143,7 +148,7 @@ static void add_line(struct story *story, uint32_t who, const struct role_line *
 static void add_change(struct story *story, uint32_t who, const struct role_change *change)
 {
     static const char *const texts[] = {"", "is now follower", "is now candidate", "is now leader"};
-    add_line(story, who, &change->line);
+    add_line(story, who, &change->line, STORY_DETAIL);
     for (uint32_t i = 0; i < story->events.count; i++) {
         struct story_event *event = story_at(story, i);
         if (event->kind == STORY_NOTE && event->who == who && event->start_ns == change->at_ns &&
@@ -153,13 +158,18 @@ static void add_change(struct story *story, uint32_t who, const struct role_chan
         }
     }
     if (change->role < ARRAY_COUNT(texts)) {
-        story_insert(
-            story, &(struct story_event){.kind = STORY_NOTE, .who = who, .start_ns = change->at_ns},
-            texts[change->role]);
+        story_insert(story,
+                     &(struct story_event){.kind = STORY_NOTE,
+                                           .who = who,
+                                           .start_ns = change->at_ns,
+                                           .relevance = change->role == SQ_ROLE_LEADER
+                                                            ? STORY_CONTEXT
+                                                            : STORY_DETAIL},
+                     texts[change->role]);
     }
 }
 
-void role_lines_end(struct role_lines *lines, struct story *story)
+static void end(struct role_lines *lines, bool has_changes, struct story *story)
 {
     uint32_t shown = 0;
     trace_sink_remove(&lines->world->trace, &lines->sink);
@@ -169,12 +179,28 @@ void role_lines_end(struct role_lines *lines, struct story *story)
         for (uint32_t k = 0; k < KEPT_MAX; k++) { /* from the oldest */
             const struct role_change *change = &node->changes[(node->change_count + k) % KEPT_MAX];
             if (!node->has_role) {
-                add_line(story, i, &node->named[(node->named_count + k) % KEPT_MAX]);
-            } else if (change->line.text[0] != '\0') {
+                const struct role_line *line = &node->named[(node->named_count + k) % KEPT_MAX];
+                /* The recorder has a line that is a proof already. */
+                const bool is_drawn =
+                    k + 1 == KEPT_MAX &&
+                    (i != lines->focus->node ||
+                     focus_line_relevance(lines->focus, line->text) != STORY_PROOF);
+                add_line(story, i, line, is_drawn ? STORY_CONTEXT : STORY_DETAIL);
+            } else if (has_changes && change->line.text[0] != '\0') {
                 add_change(story, i, change);
             }
         }
         shown += story->events.count > before ? 1 : 0;
     }
     free(lines->nodes);
+}
+
+void role_lines_end(struct role_lines *lines, struct story *story)
+{
+    end(lines, true, story);
+}
+
+void role_lines_end_unknown(struct role_lines *lines, struct story *story)
+{
+    end(lines, false, story);
 }

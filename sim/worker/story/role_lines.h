@@ -19,5 +19,7 @@ struct role_lines {
 void role_lines_begin(struct role_lines *lines, struct world *world, const struct focus *focus);
 /* Adds each node's last role changes and their lines to a story that has a lane for each node. */
 void role_lines_end(struct role_lines *lines, struct story *story);
+/* Adds only the lines of the nodes whose roles squall does not know. */
+void role_lines_end_unknown(struct role_lines *lines, struct story *story);
 
 #endif

@@ -10,6 +10,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/program/recurring.h"
 #include "sim/worker/story/message_text.h"
 #include "sim/worker/story/request_path.h"
 #include "sim/worker/trace_format.h"
@@ -338,9 +339,23 @@ static void write_output(const struct scene *scene, bool is_before, struct story
             counts[line->who]++;
             near_count += is_near;
             named_count += !is_near;
-            story_pin(story, line, story_text(output, line));
+            struct story_event own = *line;
+            const char *text = story_text(output, line);
+            own.relevance = is_named || recurring_is_error(text) ? STORY_CONTEXT : STORY_DETAIL;
+            story_pin(story, &own, text);
         }
     }
+}
+
+/* A scene that follows identifiers has all steps of their requests, so other requests add little.
+ */
+static enum story_relevance relevance_of(const struct scene *scene, const struct exchange *exchange)
+{
+    return scene->word_count == 0 || is_in_flight(scene, exchange) ||
+                   is_about_scene(scene, exchange->request) ||
+                   is_about_scene(scene, exchange->response)
+               ? STORY_CONTEXT
+               : STORY_DETAIL;
 }
 
 void scene_write(const struct scene *scene, struct story *story)
@@ -360,6 +375,7 @@ void scene_write(const struct scene *scene, struct story *story)
         text_add(&words, is_in_flight(scene, exchange) ? "[in flight at the fault] " : "");
         request_path_describe(scene->exchanges, i, &words);
         request_path_pin(exchange, text_of(&words), story);
+        story_at(story, story->events.count - 1)->relevance = relevance_of(scene, exchange);
     }
     text_release(&words);
 }

@@ -43,6 +43,26 @@ static bool lists(const char *target, const char *name)
     return false;
 }
 
+void surroundings_set_targets(const struct world *world, const struct sq_fault_event *fault,
+                              struct story_event *event)
+{
+    struct text side;
+    uint32_t count = 0;
+    text_init(&side);
+    text_add_bytes(&side, fault->target, strcspn(fault->target, "|"));
+    for (uint32_t i = 0; i < world->node_count && count <= STORY_TARGETS_MAX; i++) {
+        const struct node *node = &world->nodes[i];
+        if ((lists(text_of(&side), node->env.name) || lists(text_of(&side), node->group->name)) &&
+            count++ < STORY_TARGETS_MAX) {
+            event->targets[count - 1] = i;
+            event->hits_leader = node->role == SQ_ROLE_LEADER && node->group->count > 1;
+        }
+    }
+    event->target_count = count <= STORY_TARGETS_MAX ? count : 0;
+    event->hits_leader = event->hits_leader && count == 1;
+    text_release(&side);
+}
+
 static void on_fault(struct surroundings *surroundings, const struct trace_record *record,
                      const struct sq_fault_event *fault)
 {
@@ -66,6 +86,7 @@ static void on_fault(struct surroundings *surroundings, const struct trace_recor
     event->end_ns = STORY_OPEN;
     event->end_order = UINT64_MAX;
     event->value = surroundings->targets.count;
+    surroundings_set_targets(world, fault, event);
     map_put(&surroundings->faults, fault->id, surroundings->all.events.count - 1);
     *(uint64_t *)vec_push(&surroundings->names) = hash_text(fault->name);
     struct node_set *nodes = vec_push(&surroundings->targets);

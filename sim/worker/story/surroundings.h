@@ -45,6 +45,10 @@ struct surroundings_subject {
 
 /* Adds a lane for each node, then for each load, and one for the final reads. */
 void surroundings_add_lanes(const struct world *world, struct story *story);
+/* Gives the event of a fault that begins now the lanes of its nodes. A partition has those of its
+ * first side. */
+void surroundings_set_targets(const struct world *world, const struct sq_fault_event *fault,
+                              struct story_event *event);
 /* Call after the world was reset, and then set `until_ns` and `watched`. */
 void surroundings_begin(struct surroundings *surroundings, struct world *world);
 void surroundings_end(struct surroundings *surroundings);

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The chart of a sweep, the top of its report, and that librsvg renders every kind of chart.
+# The first picture of a report, and that librsvg renders every kind of chart inside its frame.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
@@ -31,6 +31,12 @@ column()
     awk -F, -v column="$2" -v metric="$3" '$6 ~ metric { print $column }' "$1/report/data/answer.csv" | xargs
 }
 
+# bar_colors SVG: the colors of the bars that squall has drawn itself, on one line.
+bar_colors()
+{
+    grep -oP 'height="13" fill="#\K\w+' "$1" | while read -r color; do echo $((16#$color)); done | xargs
+}
+
 cat >base.yaml <<'END'
 squall: 2
 name: base
@@ -53,6 +59,10 @@ read -r _ below above _ < <(column curve 2 latency)
 holds 'the threshold runs between 50 and 200 ms' [ "${below%.*}" -gt "$line" -a "$line" -gt "${above%.*}" ]
 expect 0 'id="plot-answer"><div><img src="data:image/svg' '!id="plot-(timeline|gauges|latency)' -- top curve # not squall's wording
 expect 1 -- grep -o 'src="[^d][^"]*' curve/report/index.html
+holds 'first.svg is the curve' cmp curve/report/first.svg curve/report/img/answer.svg
+expect 1 -- grep -F -- "$finding" curve/report/plot/answer.gp
+expect 0 '!<table' -- top curve
+expect 0 "^$blue $blue $orange $orange\$" -- bar_colors curve/report/first-phone.svg
 
 # A client that gives up after 20 ms cannot tell whether requests take 100 ms.
 plot=answer swept 3 open '{client.timeout: [20ms, 500ms, 1s]}' --set system.options.serviceTime=50ms --set client.retry.maxAttempts=1
@@ -85,7 +95,54 @@ expect 0 'class="outcome bad"' '!PASS' 'class="answer">.*action=kill' 'sqlite [0
 expect 0 '<table' -- cat control/report/index.html
 expect 0 '^finding story answer$' -- sh -c "sed '/class=.fold/,\$d' control/report/index.html |
     grep -oE '\"(finding|story|answer)\">' | tr -d '\">' | xargs"
+expect 0 "^$orange $orange $blue $blue\$" -- bar_colors control/report/first.svg
+# The proof is the acknowledgement of a write and a read of its key.
+proof=$(grep -oP '<text class="proof"[^>]*>.*?\K(update|read) key [0-9]+' control/report/first.svg | xargs)
+holds "the proof is '$proof'" grep -Eqx 'update key ([0-9]+) read key \1' <<<"$proof"
+expect 0 'class="hit"' -- cat control/report/first.svg
+stored control "SELECT count(*) > 0 FROM story WHERE kind = 'detail'" 1
+holds 'a key other than that of the proof is drawn' [ "$(grep -oP '(update|read) key \K[0-9]+' control/report/first.svg | sort -u | wc -l)" = 1 ]
 holds 'no bars say 1 of 1' test ! -e control/report/img/answer.svg
+
+report 0 skew write-skew --set time.limit=5s
+expect 0 '^2$' -- grep -o -c 'class="cycle" d=' skew/report/first.svg
+stored skew "SELECT group_concat(who) FROM (SELECT who FROM story WHERE kind = 'proof' ORDER BY who)" 1,2
+
+# A pass with a known bug opens with the goodput of a run that had it, and calls only the other check passed.
+cat >known.yaml <<'END'
+extends: tiny.yaml
+faults: [{name: outage, kind: NodeChaos, action: wipe, at: 1s, duration: 100ms}]
+checks: [always: no-lost-acked-write, always: sqlite.integrity]
+knownDefects: [{signature: "no-lost-acked-write*", reason: a wipe}]
+END
+report 0 known known.yaml
+holds 'a timeline comes first' cmp known/report/first.svg known/report/img/timeline-1-1.svg
+expect 0 '✗.* 1 .* 1 .*no-lost-acked-write' '✓.*sqlite.integrity' '!✓.*no-lost' '^set arrow from first' -- cat known/report/plot/timeline-1-1.gp
+
+# ---------------------------------------------------------------------------------------------------- recovery
+cat >storm.yaml <<'END'
+squall: 2
+name: storm
+time: {limit: 30s}
+system: {model: server, nodes: 1, options: {serviceTime: 20ms}}
+load: {users: {rate: 35/s}}
+client: {timeout: 500ms, retry: {maxAttempts: 3}}
+faults: [{name: stall, kind: NodeChaos, action: pause, at: 10s, duration: 3s}]
+sweep: {client.retry.maxAttempts: [1, 2, 3, 4, 5]}
+seeds: 1..3
+END
+expect_outcome 1 '.runs == 15' -- squall run storm.yaml -j1 --recheck 0% --out storm
+expect 0 -- squall report storm
+holds 'the goodput of all configurations comes first' cmp storm/report/first.svg storm/report/img/cells.svg
+# shellcheck disable=SC2016
+holds 'only the first panel recovers' awk -F, '
+    FNR > 1 && $1 > 25 { goodput[FILENAME ~ /-1.csv/] += $6 } END { exit !(goodput[1] > 100 && goodput[0] < 10) }' storm/report/data/cells-[1-5].csv
+expect 0 '^10,13$' -- cat storm/report/data/cells-2-shade.csv
+seed=$(top storm | grep -oP -- '--seed 0x0*\K\w+')
+expect 0 "seed 0x$seed;" -- cat storm/report/plot/cells.gp # not squall's wording
+expect 0 '^1$' -- sh -c 'ls storm/report/img/arms-* | wc -l'
+expect 0 -- squall report storm --plot arms --out all-arms
+expect 0 '^4$' -- sh -c 'ls all-arms/img/arms-* | wc -l'
 
 # ----------------------------------------------------------------------------------------------------- warm-up
 plot=timeline report 0 warm tiny.yaml --set time.warmup=1s --set 'checks=[]' --set 'accept=[untested-fault: stall]' \
@@ -96,7 +153,19 @@ expect 0 "0x1: $failed " 'rectangle from graph 0, graph 0 to first 1,' -- cat wa
 
 # --------------------------------------------------------------------------------------------------- estimates
 report 0 erasure erasure-coding
-holds 'the title has the best code' grep -q '8 [a-z]* 12' <(grep -m 1 "font ',15'" erasure/report/plot/fleet-downtime.gp)
+cat >goal.yaml <<'END'
+squall: 2
+name: goal
+system: {model: server, nodes: 3}
+availability: {mttf: 30d, mttr: 2h, objective: 99.99%}
+sweep: {system.nodes: [1, 3, 5]}
+END
+report 0 goal goal.yaml
+# 0.01% of a year are 3,156 s.
+expect 0 'from graph 0, first 3\.15[56][0-9]*e\+03 to graph 1' -- cat goal/report/plot/fleet-downtime.gp
+line=$(grep -oP 'class="limit" d="M\K[0-9]+' goal/report/first-phone.svg)
+read -r one three five < <(grep -oP '<rect x="\K[0-9]+" y="[0-9]+" width="[0-9]+' goal/report/first-phone.svg | awk -F'"' '{ print $1 + $5 }' | xargs)
+holds 'on a phone, only the bar of 1 replica crosses the objective' [ "$one" -gt "$line" -a "$line" -gt "$three" -a "$three" -gt "$five" ]
 cat >sizes.yaml <<'END'
 squall: 2
 name: sizes
@@ -173,6 +242,15 @@ done
 { cat tiny.yaml && echo 'sweep: {load.steady.rate: [20/s, 40/s]}' && echo 'captions: {rate=20/s: "a[b[0]]>1"}'; } >brackets.yaml
 report 0 brackets brackets.yaml --seeds 1
 expect 0 'b\[0]]&gt;1' -- cat brackets/report/img/cells.svg
+
+# The longest names and captions stay inside the pictures.
+long=$(printf 'WWW%d ' {1..24})
+{ cat control.yaml && echo "captions: {action=wipe: '$long', action=kill: '$long, too'}"; } >wordy.yaml
+report 0 wordy wordy.yaml
+if command -v rsvg-convert >/dev/null; then
+    sed 's|</svg>|<text x="900" y="20" font-size="13">WWWWWWWWWW</text>&|' curve/report/first.svg >outside.image
+    expect 1 outside.image -- "$root/tests/docs/overflow.py" outside.image
+fi
 
 # cli/loops renders the chart of a loop, which needs Redis.
 kinds=$(squall report --list-plots | cut -d ' ' -f 1 | grep -vx 'loop\|fleet')

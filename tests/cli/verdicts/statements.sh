@@ -157,12 +157,12 @@ sed '/^captions/d; s/^sweep.*/sweep: {system.options.errors: [0%, 80%], client.r
 echo 'thresholds: {success: ["rate > 1%"]}' >>switched.yaml
 expect_outcome 0 '.answer.meeting == [0, 1, 2, 3]' -- squall run switched.yaml --out switched
 
-# The bars of shares near 100% show their gaps.
+# The bars of shares near 100% show the shares themselves.
 sed 's/80%/10%/; s/, client.retry.maxAttempts: .1, 2.//' switched.yaml >near.yaml
 expect 0 -- squall run near.yaml --out near
 expect 0 -- squall report near --plot answer
 # shellcheck disable=SC2016
-holds 'the bars are the gaps' awk -F, 'NR > 1 {sum += $NF; bad += $NF > 0.2} END {exit bad || !sum}' near/report/data/answer.csv
+holds 'the bars are the success rates' awk -F, 'NR > 1 {n++; bad += $NF < 0.8} END {exit bad || !n}' near/report/data/answer.csv
 
 # A curve shows its threshold, and the values of a few lines.
 cat >limited.yaml <<'END'

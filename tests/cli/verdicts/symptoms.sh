@@ -57,7 +57,8 @@ seeds: 1
 END
     expect_outcome 1 '.answer.text | split(". ")[0] | test("\\b7\\b.*FATAL: no ledger")' -- squall run stop.yaml --allow-processes
     expect 0 -- squall report stop
-    expect 0 '<text[^>]*>n1 log: closing the books' -- cat out/stop/report/index.html
+    expect 0 '<text class="proof"[^>]*>n1 log: FATAL: no ledger' -- cat out/stop/report/index.html
+    expect 0 '^1$' -- grep -c '>n1 log: ' out/stop/report/first.svg
     # No symptom holds for both runs.
     { cat stop.yaml; echo 'sweep: {system.options.environment.REASON: [ledger, journal]}'; } >stops.yaml
     expect_outcome 1 '.answer.text | test("FATAL") | not' -- squall run stops.yaml --allow-processes --out stops
