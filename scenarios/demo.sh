@@ -1,6 +1,6 @@
 #!/bin/sh
 # Shows what squall is for: a lost write and its replay, a metastable failure and its fix, a downtime curve, and an outage test.
-# Each run must end as expected. The terminal gets its finding, and out/demo/index.html links the reports.
+# Each run must end as expected. The terminal gets its finding, and out/demo/index.html the first picture of its report.
 #   demo.sh SQUALL
 set -eu
 squall=$(realpath "$1")
@@ -29,19 +29,21 @@ example()
     shift 3
     printf '\n%s\n' "$question"
     expect "$code" "$out/$name.txt" squall run "$@" --out "$out/$name"
-    awk -v RS= '/^ / && (!found++ || /^ *(RESULTS|OUTAGES) /) { print ""; print }' "$out/$name.txt" | tee $out/shown.txt
+    awk -v RS= '/^ / && (!found++ || /^ *(RESULTS|OUTAGES) /) { print ""; print }' "$out/$name.txt"
     squall report "$out/$name" >/dev/null
     {
-        printf '<h2><a href="%s/report/index.html">%s</a></h2>\n<pre>' "$name" "$question"
-        sed 's/&/\&amp;/g; s/</\&lt;/g' $out/shown.txt
-        echo '</pre>'
+        printf '<h2>%s</h2>\n' "$question"
+        sed -n 's|.*<p class="finding">\(.*\)</p>.*|<p>\1</p>|p' "$out/$name/report/index.html"
+        printf '<picture><source media="(max-width:45rem)" srcset="%s/report/first-phone.svg">\n' "$name"
+        printf '<img src="%s/report/first.svg" alt="The first picture of the report"></picture>\n' "$name"
+        printf '<p><a href="%s/report/index.html">Full report</a></p>\n' "$name"
     } >>$page
 }
 
 lost_write()
 {
-    example lost-write 0 'Does a real Redis with 2 replicas lose writes in a failover?' \
-        scenarios/replication/redis-loses-writes.yaml --set system.options.wait=0 --seeds 2 --allow-processes
+    example lost-write 0 'Does WAIT keep a real Redis from losing writes in a failover?' \
+        scenarios/replication/redis-loses-writes.yaml --allow-processes
     replay=$(grep -om1 'squall replay .*--expect-hash.*' $out/lost-write.txt)
     printf '\n  The same seed gives the same run:\n  $ %s --reruns 0\n' "$replay"
     # shellcheck disable=SC2086  # the command has only plain words
@@ -65,16 +67,19 @@ outages()
 cat >$page <<'END'
 <!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>squall demo</title>
-<style>:root{color-scheme:light dark}body{font-family:sans-serif;max-width:60em;margin:2em auto;padding:0 1em}pre{overflow-x:auto}</style>
+<style>
+:root{background:#fff}body{font:16px/1.5 'Liberation Sans',Arial,sans-serif;max-width:61em;margin:1em auto;padding:0 .8em;overflow-wrap:anywhere}
+h2{font-size:1.25em;line-height:1.25;margin:2em 0 0}img{width:100%}
+@media(prefers-color-scheme:dark){:root{color-scheme:dark;background:#1a1a1a}img{filter:invert(.9) hue-rotate(180deg)}}
+</style>
 <h1>squall demo</h1>
-<p>Each question links to its report.</p>
 END
 has_programs=$(squall list models | grep '^process ' || true)
 
 [ -z "$has_programs" ] || lost_write
 example retry-storm 0 'Does SQLite on Raft recover after its leader pauses for 10 s?' \
     scenarios/metastable/retry-storm.yaml --set system.options.groupCommit=true --seeds 1
-example replicas 0 'How many replicas do we need?' scenarios/availability/how-many-replicas.yaml
+example replicas 0 'How many replicas do we need for 99.99%?' scenarios/availability/how-many-replicas.yaml
 [ -z "$has_programs" ] || outages
 
 printf '\nOpen the reports: %s\n' "$PWD/$page"

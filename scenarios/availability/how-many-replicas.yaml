@@ -1,12 +1,12 @@
 squall: 2
 name: how-many-replicas
-summary: How much downtime do 1, 3, 5 and 7 Raft replicas have?
+summary: How many Raft replicas does an objective of 99.99% need?
 description: >
-  How much downtime do 1, 3, 5 and 7 Raft replicas have? libraft runs on machines that fail every
-  99 h and take 1 h to repair. squall measures each kind of failure in short runs of the real code.
-  One replica is down for 88 h per year, and 3 for under 3 h. Five are down for 6 to 9 min, and 7
-  for 1 to 3 min. By then most of the downtime comes from leader elections, which further replicas
-  do not remove.
+  How many Raft replicas does an objective of 99.99% need? Five do. libraft runs on machines that
+  fail every 99 h and take 1 h to repair. squall measures each kind of failure in short runs of the
+  real code. The objective allows 53 min of downtime per year. One replica is down for 88 h, and 3
+  for under 3 h. Five are down for 6 to 9 min, and 7 for 1 to 3 min. By then most of the downtime
+  comes from leader elections, which further replicas do not remove.
 labels: {class: availability, tier: pr, recommended: "yes"}
 time: {warmup: 3s, limit: 6100ms}
 system:
@@ -22,6 +22,7 @@ client:
 availability:
   mttf: 99h
   mttr: 1h
+  objective: 99.99%
   estimator: decompose
   episodes: {settle: 5s, window: 10s, count: 600}  # enough to tell 5 replicas from 7
 sweep:
