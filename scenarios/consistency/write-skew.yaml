@@ -5,7 +5,7 @@ description: >
   Is snapshot isolation serializable? No. Two concurrent transactions can both commit although each
   read data that the other changed. This write skew violates serializability, but not snapshot
   isolation.
-labels: {class: consistency, tier: pr}
+labels: {class: consistency, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 10s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}
 load:

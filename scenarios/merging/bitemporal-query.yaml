@@ -7,7 +7,7 @@ description: >
   partition, so Virginia still grants it at 30 s. The store records when each node learned each
   fact. A later query finds 1 grant according to what Virginia knew then, and 0 according to what is
   known now.
-labels: {class: merging, tier: pr, recommended: "yes"}
+labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 60s}
 regions:
   virginia: {at: [38.9, -77.4]}

@@ -7,7 +7,7 @@ description: >
   change to a dashboard, normally within 5 ms. A dashboard that accepts only 10 results per second
   gets them over 1 s late. After a partition of 10 s, the missed results are sent again, and no
   backlog remains.
-labels: {class: merging, tier: pr, recommended: "yes"}
+labels: {class: merging, tier: pr}
 time: {warmup: 2s, limit: 60s}
 system:
   groups:

@@ -7,7 +7,7 @@ description: >
   gossip, like Phoenix Tracker. With a timeout of 30 s, over 100 departed users stay listed during a
   partition, and over 80 after a crash. A timeout of 3 s removes most of them, but costs more
   traffic.
-labels: {class: merging, tier: pr, recommended: "yes"}
+labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 330s, window: 1s}
 system: {model: presence, nodes: 5}
 network: {default: {tcpRetries: 5}}

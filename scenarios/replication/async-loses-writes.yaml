@@ -5,7 +5,7 @@ description: >
   Does asynchronous replication lose writes on failover? Yes. A primary acknowledges writes before
   its 2 backups have them, and then loses power. A backup takes over without the latest writes.
   acks-all is the synchronous counterpart.
-labels: {class: replication, tier: pr}
+labels: {class: replication, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system:
   model: primary-backup

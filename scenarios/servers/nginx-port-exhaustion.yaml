@@ -1,12 +1,12 @@
 squall: 2
 name: nginx-port-exhaustion
-summary: nginx runs out of ports when it opens an upstream connection for each request
+summary: nginx runs out of ports without upstream keep-alive
 description: >
   Can a proxy run out of ports while it has only one connection open? Yes. Without `keepalive`, nginx
   closes each upstream connection, whose port then stays in TIME_WAIT for 60 s. `connect` soon fails
   with EADDRNOTAVAIL. The node has 200 ephemeral ports here, and Linux's 28,232 last for 470 requests
   per second. Upstream keep-alive is the fix. `tcp_tw_reuse` also helps, but `tcp_fin_timeout` does not.
-labels: {class: availability, tier: server}
+labels: {class: availability, tier: server, recommended: "yes"}
 time: {warmup: 0s, limit: 5s}
 
 system:

@@ -31,7 +31,8 @@ static const struct {
     {"availability", "Availability and downtime"},
     {"merging", "CRDTs and eventual consistency"},
     {"defects", "Known bugs and unsafe configurations"},
-    {"talk", "Demonstrations"},
+    {"talk", "Stores across regions"},
+    {"servers", "Real servers"},
     {"compose", "Docker Compose (run build.sh first)"},
     {"kubernetes", "Kubernetes (run build.sh first)"},
 };

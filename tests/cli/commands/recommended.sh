@@ -9,7 +9,7 @@ while read -r example; do
     name=$(basename "$example" .yaml)
     case $name in
     how-many-*) seeds=1 ;;
-    sync-off) seeds=1..10 ;;
+    sync-off | async-loses-writes) seeds=1..10 ;;
     redis-*) seeds=1..4 ;;
     *) seeds=1..2 ;;
     esac
