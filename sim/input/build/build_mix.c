@@ -100,6 +100,9 @@ static bool is_aimed_at(const struct row *row, const struct spec_group *group)
     if (row->aim == AIM_INSTALLER) {
         return group->model != NULL && mix_reports_installs(group->model);
     }
+    if (row->aim == AIM_RECEIVER) {
+        return spec_find_entry(spec_program_of(group)->probes, OPERATION_PROBE_STARTED) != NULL;
+    }
     if (row->aim == AIM_POD || row->aim == AIM_OLD_POD) {
         const struct spec_controller controller = spec_controller_of(spec_part(group, 0));
         return spec_is_pod(spec_part(group, 0)) && spec_can_roll_out(&controller) &&
@@ -205,7 +208,7 @@ static const char *selector_of(const struct mixer *mixer, const struct row *row,
         return has_set(mixer, "tour-away") ? "except: " SPEC_MIX_PREFIX "tour-away" : "";
     }
     if (row->aim == AIM_NEW_LEADER || row->aim == AIM_SOURCE || row->aim == AIM_STEP ||
-        row->aim == AIM_INSTALLER) {
+        row->aim == AIM_INSTALLER || row->aim == AIM_RECEIVER) {
         return "as: event";
     }
     if (row->aim == AIM_PEER) {

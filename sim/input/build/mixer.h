@@ -17,6 +17,7 @@ enum aim {
     AIM_NEW_LEADER,    /* the node whose election triggers the fault */
     AIM_SOURCE,        /* the node whose I/O triggers the fault */
     AIM_INSTALLER,     /* the node that starts to install a snapshot, if its model reports that */
+    AIM_RECEIVER,      /* likewise for a program with the probe snapshot.started */
     AIM_REPLICA,       /* the same node of a replicated group throughout the run */
     AIM_MEMBER,        /* one of spec_mix.replicas */
     AIM_OTHER_MEMBERS, /* those that the first fault of the set has spared */

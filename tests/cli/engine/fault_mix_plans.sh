@@ -67,7 +67,7 @@ expect 0 full-disk-in-operation-restart '!kill' -- drawn 19 "${both[@]}"
 expect 0 site-kill '!full-disk' -- drawn 4 "${both[@]}"
 expect 0 site-full-disk-restart '!site-kill' -- drawn 8 "${both[@]}"
 # The names of release 0.8.0 turn off the faults that have replaced them.
-for name in sites operations kill-in-operation kill-in-commit kill-in-snapshot away-killed-again away-isolated-again away-emptied-again; do
+for name in sites operations kill-in-operation kill-in-commit away-killed-again away-isolated-again away-emptied-again; do
     expect 0 '!site-kill' -- drawn 4 --set "faultMix={skip: [$name]}"
 done
 expect 0 '!power-loss' -- drawn 8 --set 'system.faultModel.tolerates=[kill, power-loss]' --set 'faultMix={skip: [power-loss-in-operation]}'
