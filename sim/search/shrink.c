@@ -706,6 +706,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
             shrink_all(&shrink, options);
         }
         found->after = size_of(&shrink);
+        found->after.faults = shrink.run.faults.count; /* the injections, as a replay shows them */
         found->is_whole = !shrink.trials.is_over;
         found->runs = shrink.trials.runs;
         found->seed = shrink.run.seed;
