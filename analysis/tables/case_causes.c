@@ -18,6 +18,7 @@
 #include "analysis/tables/outage_review.h"
 #include "analysis/tables/tabling.h"
 #include "sim/base/color_codes.h"
+#include "sim/base/quote_mark.h"
 #include "sim/spec/cause_note.h"
 
 #include <stdlib.h>
@@ -124,11 +125,9 @@ static const char *case_name(const struct tabling *tabling, uint32_t index)
 static const char *first_line(struct arena *arena, const char *message)
 {
     const char *text = arena_strndup(arena, message, strcspn(message, "\n"));
-    for (const char *at = strchr(message, '\n'); at != NULL; at = strchr(at, '\n')) {
-        at += strspn(at, "\n ");
-        if (*at == '|') {
-            text = arena_printf(arena, "%s %.*s", text, (int)strcspn(at, "\n"), at);
-        }
+    for (const char *at = message; (at = strstr(at, PROGRAM_QUOTE_MARK)) != NULL;) {
+        at += strlen(PROGRAM_QUOTE_MARK);
+        text = arena_printf(arena, "%s | %.*s", text, (int)strcspn(at, "\n"), at);
     }
     return color_codes_remove(arena_strdup(arena, text));
 }

@@ -9,9 +9,6 @@
 
 struct spec_program;
 
-/* Starts each line of a program's output that the message of a violation quotes. */
-#define PROGRAM_QUOTE_MARK "\n      | "
-
 /* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
  * and the run ends after the current event. */
 bool program_charge_cpu(struct sq_env *env, int64_t ns);

@@ -2,6 +2,7 @@
 #include "sim/host/program/recurring.h"
 
 #include "sim/base/hash.h"
+#include "sim/base/quote_mark.h"
 #include "sim/host/node.h"
 #include "sim/host/program/last_output.h"
 #include "sim/host/program/program.h"

@@ -5,6 +5,7 @@
  * real CPU time and are visible to the program. */
 #include "sim/process/deploy/ready.h"
 
+#include "sim/base/quote_mark.h"
 #include "sim/base/units.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/healing.h"

@@ -10,6 +10,7 @@
 
 #include "sim/base/color_codes.h"
 #include "sim/base/base.h"
+#include "sim/base/quote_mark.h"
 #include "sim/base/text.h"
 #include "sim/spec/check_kind.h"
 
@@ -211,7 +212,7 @@ static void finish_stacks(struct sanitizer_report *report, const char *summary)
         }
     }
     if (summary != NULL) {
-        text_printf(&quote, "\n      | %s", summary);
+        text_printf(&quote, PROGRAM_QUOTE_MARK "%s", summary);
     }
     finish(report, &name, &quote);
 }
@@ -234,7 +235,7 @@ static bool read_undefined(struct sanitizer_report *report, const char *line)
     keep_kind(report, mark + strlen(UB_MARK));
     text_printf(&name, UB_TOOL ": %s at %s", report->kind[0] != '\0' ? report->kind : "error",
                 stack.place);
-    text_printf(&quote, "%s\n      | %s", text_of(&name), line);
+    text_printf(&quote, "%s" PROGRAM_QUOTE_MARK "%s", text_of(&name), line);
     finish(report, &name, &quote);
     return true;
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/base/quote_mark.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/base/secrets.h"
 #include "sim/base/units.h"

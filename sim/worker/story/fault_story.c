@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
+#include "sim/base/quote_mark.h"
 #include "sim/base/signature.h"
 #include "sim/base/units.h"
 #include "sim/host/program/program.h"
