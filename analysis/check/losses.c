@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/check/losses.h"
 
+#include "sim/base/order.h"
+
 void losses_init(struct losses *losses)
 {
     vec_init(&losses->writes, sizeof(struct losses_write), UINT32_MAX);
@@ -18,6 +20,7 @@ void losses_release(struct losses *losses)
 void losses_begin(struct losses *losses, const struct run_spec *spec)
 {
     losses->spec = spec;
+    losses->first_miss_ns = INT64_MAX;
     vec_clear(&losses->writes);
     map_clear(&losses->missed);
     vec_clear(&losses->stops);
@@ -43,5 +46,6 @@ void losses_on_complete(struct losses *losses, const struct sq_operation *operat
         vec_append(&losses->writes, &write);
     } else if (verdict.is_stale && map_find(&losses->missed, verdict.update) == NULL) {
         map_put(&losses->missed, verdict.update, (uint64_t)operation->invoked);
+        losses->first_miss_ns = min_i64(losses->first_miss_ns, operation->invoked);
     }
 }

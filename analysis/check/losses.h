@@ -18,7 +18,8 @@ struct losses {
     const struct run_spec *spec;
     struct vec writes; /* struct losses_write, in the order of their acknowledgments */
     struct map missed; /* the ids of lost writes, to the time of the first read that missed each */
-    struct vec stops;  /* struct sq_life_event: the ends of processes, in order */
+    sq_time first_miss_ns; /* the earliest of those times */
+    struct vec stops;      /* struct sq_life_event: the ends of processes, in order */
 };
 
 void losses_init(struct losses *losses);

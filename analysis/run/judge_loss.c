@@ -2,9 +2,10 @@
  *
  * Names the service that lost acknowledged writes.
  *
- * 1. Find the period in which the latest lost write vanished. It begins with that write, and ends
- *    at the read that missed it. If the test inserts records and reads them all back, it already
- *    ends at the next write that survived.
+ * 1. Of the writes before the first read that missed one, take the latest lost one. The run's
+ *    failure shows that loss. Find the period in which it vanished. It begins with that write, and
+ *    ends at the read that missed it. If the test inserts records and reads them all back, it
+ *    already ends at the next write that survived.
  * 2. If exactly one service stopped in that period, blame it. If several did, name none. For writes
  *    sent directly to a database, only that database is considered.
  * 3. If none stopped, look for failing calls between services at the time of the write. If they all
@@ -34,7 +35,8 @@ static struct gap find_gap(const struct run_spec *spec, const struct losses *los
     struct gap gap = {0};
     const struct losses_write *writes = losses->writes.items;
     uint32_t last = losses->writes.count;
-    while (last > 0 && map_find(&losses->missed, writes[last - 1].id) == NULL) {
+    while (last > 0 && (map_find(&losses->missed, writes[last - 1].id) == NULL ||
+                        writes[last - 1].completed > losses->first_miss_ns)) {
         last--;
     }
     if (last-- == 0) {
