@@ -4,17 +4,27 @@
  * still down at the end of the run. Clients may not notice, because a majority serves them. Crashes
  * are findings (sim/worker/crash/fatal_signal.c). Processes kept down by a fault are not counted,
  * nor are nodes that have left their cluster and one-shot programs that have completed. A pod that
- * stays down fails process.runs instead. */
+ * stays down fails process.runs instead.
+ *
+ * It also counts the nodes that were down or paused at the end for any reason, with the same
+ * exceptions. */
+#include "analysis/measure/exits.h"
+
 #include "analysis/measure/measure.h"
 #include "sim/base/node_set.h"
 #include "sim/spec/pod.h"
 
 #include <string.h>
 
+struct exits {
+    struct node_set members;
+    struct node_set down;
+    struct node_set exited;
+};
+
 static bool begin(struct measure *measure)
 {
-    struct node_set *exited = measure->state;
-    *exited = (struct node_set){{0}};
+    memset(measure->state, 0, sizeof(struct exits));
     return true;
 }
 
@@ -25,34 +35,60 @@ static bool is_in_pod(const struct measure *measure, sq_node node)
     return part != NULL && spec_is_container(part);
 }
 
+static void set_member(struct node_set *set, sq_node node, bool is_member)
+{
+    if (is_member) {
+        node_set_add(set, node);
+    } else {
+        node_set_remove(set, node);
+    }
+}
+
 static void on_life(struct measure *measure, const struct sq_life_event *life)
 {
-    struct node_set *exited = measure->state;
-    if (life->what == SQ_LIFE_EXIT && !is_in_pod(measure, life->node)) {
-        node_set_add(exited, life->node);
-    } else {
-        node_set_remove(exited, life->node);
+    struct exits *exits = measure->state;
+    const enum sq_life what = life->what;
+    if (is_in_pod(measure, life->node)) {
+        return;
+    }
+    set_member(&exits->exited, life->node, what == SQ_LIFE_EXIT);
+    if (what == SQ_LIFE_BOOT) {
+        node_set_add(&exits->members, life->node);
+    }
+    if (node_set_has(&exits->members, life->node)) {
+        set_member(&exits->down, life->node,
+                   what != SQ_LIFE_BOOT && what != SQ_LIFE_READY && what != SQ_LIFE_RESUME);
     }
 }
 
 static void on_probe(struct measure *measure, sq_node node, const char *name)
 {
+    struct exits *exits = measure->state;
     if (node < NODE_SET_MAX &&
         (strcmp(name, "process.left") == 0 || strcmp(name, "process.completed") == 0)) {
-        node_set_remove(measure->state, node);
+        node_set_remove(&exits->members, node);
+        node_set_remove(&exits->down, node);
+        node_set_remove(&exits->exited, node);
+    }
+}
+
+static void add_count(struct run_result *result, const char *name, const struct node_set *nodes)
+{
+    if (!node_set_is_empty(nodes)) {
+        result_add_metric(result, name, node_set_count(nodes));
     }
 }
 
 static void finish(struct measure *measure, sq_time now, struct run_result *result)
 {
-    const struct node_set *exited = measure->state;
+    const struct exits *exits = measure->state;
     (void)now;
-    if (!node_set_is_empty(exited)) {
-        result_add_metric(result, "gone", node_set_count(exited));
-    }
+    add_count(result, "gone", &exits->exited);
+    add_count(result, EXITS_METRIC_NODES, &exits->members);
+    add_count(result, EXITS_METRIC_DOWN, &exits->down);
 }
 
-const struct measure_ops measure_exits = {.state_size = sizeof(struct node_set),
+const struct measure_ops measure_exits = {.state_size = sizeof(struct exits),
                                           .begin = begin,
                                           .on_life = on_life,
                                           .on_probe = on_probe,

@@ -21,6 +21,7 @@
 #include "analysis/check/known.h"
 #include "analysis/check/signature.h"
 #include "analysis/check/missed_writes.h"
+#include "analysis/check/write_counts.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/metastability/trigger.h"
@@ -608,6 +609,26 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     }
 }
 
+/* Linearizability alone cannot tell a lost write from a stale read. */
+static void count_writes(struct judge *judge, struct run_result *result)
+{
+    const struct run_spec *spec = judge->run.spec;
+    const struct check *check = active_named(judge, SPEC_LOST_WRITES_CHECK);
+    const struct missed_writes *missed =
+        check != NULL && check->ops == &check_no_lost_acked_write ? missed_writes_of(check) : NULL;
+    const bool is_checked = missed != NULL
+                                ? !spec_has_programs(spec) || !missed_writes_look_unparsed(missed)
+                                : active_named(judge, "linearizable") != NULL;
+    /* The reads of transactions are no operations of a register, so they would confirm nothing. */
+    const bool is_read = !check_has_steps(spec) || (missed != NULL && check->comparisons > 0);
+    if (is_checked && is_read) {
+        const struct write_counting counting = {.may_be_stale = missed == NULL ||
+                                                                missed_writes_look_stale(missed),
+                                                .has_other_writers = check_has_steps(spec)};
+        write_counts_add(&judge->run.history, counting, result);
+    }
+}
+
 static void add_implied_rows(const struct judge *judge, struct run_result *result)
 {
     for (uint32_t i = 0; i < SPEC_IMPLIED_COUNT; i++) {
@@ -627,6 +648,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     result->baseline_per_1000s = recovery.baseline_per_1000s;
     result->recovery_ns = goodput_recovery_recovery_ns(&recovery);
     finish_checks(judge, end, result);
+    count_writes(judge, result);
     add_implied_rows(judge, result);
     judge_replicas(judge, end, result);
     for (uint32_t i = 0; i < judge->violations.count; i++) {
