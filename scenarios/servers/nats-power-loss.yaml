@@ -9,7 +9,7 @@ description: >
   restart. If that follower is only killed, its page cache keeps the writes.
   Writes are lost in about half of the runs, and in no control run.
 labels: {class: durability, tier: server}
-system: {groups: {nats: {options: {compare: null}}}}
+system: {groups: {nats: {options: {compare: null, stopSignal: null}}}}
 time: {limit: 42s}
 load:
   writes: {rate: 1/s, workload: {recordCount: 100, updateProportion: 100%, valueFormat: number}}

@@ -5,7 +5,7 @@ summary: A deposed JetStream leader serves stale reads
 description: >
   Are reads from a stream's leader linearizable? No. A partitioned leader serves reads from its own
   copy for several seconds after the other nodes have elected a new leader. A killed leader cannot.
-  Reads are stale in most runs, and in no control run.
+  Reads are stale in about half of the runs, and in no control run.
 labels: {class: consistency, tier: server}
 system: {groups: {nats: {options: {compare: null}}}}
 time: {limit: 56s}
