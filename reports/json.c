@@ -76,6 +76,34 @@ static void add_gaps(struct text *out, const struct outcome_cell *cell)
     text_add(out, "]");
 }
 
+static void add_writes(struct text *out, const struct outcome_writes *writes)
+{
+    json_add_raw(out, "writes", writes->acknowledged == 0 ? "null" : "{");
+    if (writes->acknowledged > 0) {
+        json_add_integer(out, "acknowledged", writes->acknowledged);
+        json_add_integer(out, "kept", writes->kept);
+        json_add_integer(out, "lost", writes->lost);
+        json_add_integer(out, "missed", writes->missed);
+        json_add_integer(out, "overwritten", writes->overwritten);
+        json_add_integer(out, "overwritten_unread", writes->unread);
+        json_add_integer(out, "unconfirmed", writes->unconfirmed);
+        json_add_integer(out, "emptied_runs", writes->emptied_runs);
+        json_add_integer(out, "corrupt_runs", writes->corrupt_runs);
+        text_add(out, "}");
+    }
+}
+
+static void add_nodes(struct text *out, const struct outcome_nodes *nodes)
+{
+    json_add_raw(out, "nodes", nodes->count == 0 ? "null" : "{");
+    if (nodes->count > 0) {
+        json_add_integer(out, "count", nodes->count);
+        json_add_integer(out, "up", nodes->up);
+        json_add_integer(out, "down_runs", nodes->down_runs);
+        text_add(out, "}");
+    }
+}
+
 static void add_cell(struct text *out, const struct outcome_cell *cell)
 {
     char id[24];
@@ -120,6 +148,10 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
     json_add_integer(out, "never_recovered", cell->struck - cell->recovered - cell->unclear);
     add_number(out, "recovery_s", cell->recovery_s);
     add_number(out, "recovery_s_max", cell->recovery_s_max);
+    add_number(out, "median_s", cell->median_s);
+    add_number(out, "p99_s", cell->p99_s);
+    add_writes(out, &cell->writes);
+    add_nodes(out, &cell->nodes);
     add_arms(out, &cell->arms);
     text_add(out, "}");
 }
@@ -235,9 +267,9 @@ static void add_rows(struct text *out, const struct outcome_table *table)
     }
 }
 
-static void add_failure(struct text *out, const struct outcome_failure *failure)
+static void add_failure(struct text *out, const char *name, const struct outcome_failure *failure)
 {
-    json_add_line(out, NULL, "{");
+    json_add_line(out, name, "{");
     json_add_integer(out, "cell", failure->cell);
     json_add_seed(out, "seed", failure->seed);
     json_add_string(out, "verdict", failure->verdict);
@@ -278,6 +310,7 @@ static void add_finding(struct text *out, const struct outcome_finding *finding)
     json_add_string(out, "signature", finding->signature);
     json_add_string(out, "check", example->reason);
     json_add_bool(out, "accepted", finding->is_accepted);
+    json_add_bool(out, "corruption", finding->is_corruption);
     json_add_bool(out, "expected", standing_is_expected(example->standing));
     json_add_string(out, "withdrawn_by", example->standing.doubt);
     json_add_string(out, "reason", finding->reason);
@@ -501,6 +534,37 @@ static void add_meeting(struct text *out, const struct outcome *outcome)
     text_add(out, "]");
 }
 
+static void add_facts(struct text *out, const struct outcome_answer *answer)
+{
+    const struct outcome_goodput *goodput = &answer->goodput;
+    json_add_raw(out, "rows", "[");
+    for (enum outcome_topic topic = 0; topic < TOPIC_COUNT; topic++) {
+        if (answer->rows[topic] != NULL) {
+            json_add_raw(out, NULL, "{");
+            json_add_string(out, "topic", outcome_topic_name(topic));
+            json_add_string(out, "text", answer->rows[topic]);
+            text_add(out, "}");
+        }
+    }
+    text_add(out, "]");
+    json_add_raw(out, "goodput", goodput->step_count == 0 ? "null" : "{");
+    if (goodput->step_count > 0) {
+        json_add_integer(out, "cell", goodput->cell);
+        json_add_seed(out, "seed", goodput->seed);
+        add_number(out, "step_s", goodput->step_s);
+        json_add_raw(out, "per_second", "[");
+        for (uint32_t i = 0; i < goodput->step_count; i++) {
+            add_number(out, NULL, goodput->per_second[i]);
+        }
+        text_add(out, "]}");
+    }
+    if (answer->failure != NULL) {
+        add_failure(out, "failure", answer->failure);
+    } else {
+        json_add_raw(out, "failure", "null");
+    }
+}
+
 static void add_answer(struct text *out, const struct outcome *outcome)
 {
     const struct outcome_answer *answer = &outcome->answer;
@@ -509,6 +573,7 @@ static void add_answer(struct text *out, const struct outcome *outcome)
     ASSERT(answer->claim == NULL || claim < outcome->claim_count);
     json_add_raw(out, "answer", "{");
     json_add_string(out, "text", answer->text);
+    json_add_string(out, "headline", answer->headline);
     json_add_string(out, "question", outcome_question_name(answer->question));
     json_add_optional(out, "cell", answer->cell, OUTCOME_WHOLE);
     json_add_string(out, "remark", answer->remark);
@@ -518,6 +583,7 @@ static void add_answer(struct text *out, const struct outcome *outcome)
     const struct question none = {0};
     add_figures(out, answer->data != NULL ? answer->data : &none);
     add_statements(out, answer->data != NULL ? answer->data : &none);
+    add_facts(out, answer);
     text_add(out, "}");
 }
 
@@ -624,7 +690,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     }
     text_add(out, "],\n\"failures\":[");
     for (uint32_t i = 0; i < outcome->failure_count; i++) {
-        add_failure(out, &outcome->failures[i]);
+        add_failure(out, NULL, &outcome->failures[i]);
     }
     text_add(out, "]}");
 }

@@ -96,6 +96,25 @@ static void add_claims(struct text *out, const struct outcome *outcome, size_t e
     end_table(&table);
 }
 
+static void add_rows(struct text *out, const struct outcome *outcome, size_t end)
+{
+    struct table table = {.out = out, .end = end};
+    struct arena arena;
+    const char *before = "\n";
+    arena_init(&arena);
+    for (enum outcome_topic topic = 0; topic < TOPIC_COUNT; topic++) {
+        const char *text = outcome_row_text(outcome, topic, true, &arena);
+        if (text != NULL) {
+            text_printf(&table.row, "%s* **%s** ", before, outcome_topic_name(topic));
+            add_tagged(&table.row, "", text, "");
+            end_row(&table);
+            before = "";
+        }
+    }
+    end_table(&table);
+    arena_release(&arena);
+}
+
 static void add_tested(struct text *out, const struct outcome_tested *tested, size_t end)
 {
     struct table table = {.out = out, .end = end};
@@ -203,12 +222,17 @@ static void add_cells(struct text *out, const struct outcome *outcome, size_t en
 static void add_stories(struct text *out, const struct outcome *outcome, size_t end)
 {
     struct table table = {.out = out, .end = end};
-    for (uint32_t i = 0; i < outcome->failure_count + outcome->claim_count; i++) {
+    const struct outcome_failure *lead = outcome->answer.failure;
+    for (uint32_t i = lead == NULL; i <= outcome->failure_count + outcome->claim_count; i++) {
         const struct outcome_failure shown =
-            i < outcome->failure_count
-                ? outcome->failures[i]
-                : outcome_example_of(&outcome->claims[i - outcome->failure_count]);
+            i == 0 ? *lead
+            : i <= outcome->failure_count
+                ? outcome->failures[i - 1]
+                : outcome_example_of(&outcome->claims[i - 1 - outcome->failure_count]);
         const struct outcome_failure *failure = &shown;
+        if (i > 0 && outcome_is_lead(outcome, failure)) {
+            continue;
+        }
         struct story story;
         if (failure->moments == NULL || failure->standing.kind != STANDING_HOLDS) {
             continue;
@@ -245,6 +269,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome, size_t 
     }
     end_row(&head);
     end_table(&head);
+    add_rows(out, outcome, end);
     add_outages(out, outcome, end);
     add_tested(out, outcome->tested, end);
     add_claims(out, outcome, end);

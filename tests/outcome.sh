@@ -45,13 +45,13 @@ missing_program()
     jq -er 'first(.diagnostics[] | select(.id == "missing-program") | .message | capture("requires: (?<name>\\S+)").name)' "$1"
 }
 
-# check_summary NAME STATUS: the output in $log fits on one screen, which is 30 lines for a pass and 45 for any other
+# check_summary NAME STATUS: the output in $log fits on one screen, which is 40 lines for a pass and 50 for any other
 # verdict. A long table adds its rows. The lines of progress that a campaign prints every 30 s depend on the host.
 check_summary()
 {
-    local lines limit=45
+    local lines limit=50
     lines=$(grep -cEv '^ +[0-9]+/[0-9]+  [0-9.]+ [a-z]+/s' "$log")
-    [ "$2" -ne 0 ] || limit=30
+    [ "$2" -ne 0 ] || limit=40
     limit=$((limit + $(grep -cE '^    timeout=[0-9]+ms  ' "$log")))
     if [[ $2 =~ ^(0|1|3|99)$ && $lines -le $limit ]]; then good; else bad "$1: $lines lines, with exit status $2"; fi
 }

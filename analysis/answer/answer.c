@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Chooses the sentences of the answer. Findings come first: failed checks, recovery and
+ * Chooses the headline and the notes. Findings come first: failed checks, recovery and
  * availability. The reason for the exit status follows, unless a finding is that reason. Checks and
- * thresholds are said to pass only if the campaign has no failed or unknown claim. */
+ * thresholds are said to pass only if the campaign has no failed or unknown claim.
+ *
+ * The first claim that a sentence cites also chooses the run for the replay and the diagram. */
 #include "analysis/answer/answer.h"
 
 #include "analysis/answer/answering.h"
@@ -19,21 +21,39 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define HEADLINE_SENTENCES_MAX 3
+
+static void append(struct answering *answering, bool is_headline, const char *format,
+                   va_list arguments) __attribute__((format(printf, 3, 0)));
+
+static void append(struct answering *answering, bool is_headline, const char *format,
+                   va_list arguments)
+{
+    char *sentence = NULL;
+    const int length = vasprintf(&sentence, format, arguments);
+    ASSERT(length > 0);
+    const char **text = is_headline ? &answering->answer.headline : &answering->answer.notes;
+    *text = arena_printf(answering->arena, "%s%s%s%s", *text, **text != '\0' ? " " : "",
+                         answer_capitalized(answering->arena, sentence),
+                         sentence[length - 1] == '.' ? "" : ".");
+    answering->headline_count += is_headline;
+    free(sentence);
+}
+
 void answer_say(struct answering *answering, const char *format, ...)
 {
     va_list arguments;
-    char *sentence = NULL;
     va_start(arguments, format);
-    const int length = vasprintf(&sentence, format, arguments);
+    append(answering, false, format, arguments);
     va_end(arguments);
-    ASSERT(length > 0);
-    const char *whole = arena_printf(answering->arena, "%s%s",
-                                     answering->lead != NULL ? answering->lead : "", sentence);
-    answering->lead = NULL;
-    text_printf(&answering->text, "%s%s%s", answering->text.length > 0 ? " " : "",
-                answer_capitalized(answering->arena, whole),
-                sentence[length - 1] == '.' ? "" : ".");
-    free(sentence);
+}
+
+void answer_head(struct answering *answering, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    append(answering, answering->headline_count < HEADLINE_SENTENCES_MAX, format, arguments);
+    va_end(arguments);
 }
 
 void answer_about(struct answering *answering, enum outcome_question question, uint32_t cell,
@@ -47,11 +67,51 @@ void answer_about(struct answering *answering, enum outcome_question question, u
     }
 }
 
+const struct outcome_finding *answer_finding_of(const struct outcome *outcome,
+                                                const struct outcome_claim *claim)
+{
+    const bool has_failed = claim->status == EXIT_CHECK_FAILED || claim->is_expected;
+    for (uint32_t i = 0; has_failed && i < outcome->findings->count; i++) {
+        const struct outcome_finding *finding = &outcome->findings->items[i];
+        const char *name =
+            claim->kind == OUTCOME_FINDING ? finding->signature : finding->example.reason;
+        if (!finding->is_accepted && strcmp(name, claim->name) == 0 &&
+            finding->example.standing.kind ==
+                (claim->is_expected ? STANDING_EXPECTED : STANDING_HOLDS)) {
+            return finding;
+        }
+    }
+    return NULL;
+}
+
+static void follow_finding(struct answering *answering, const struct outcome_claim *claim)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_finding *finding = answer_finding_of(outcome, claim);
+    if (finding == NULL) {
+        return;
+    }
+    answering->answer.failure =
+        arena_memdup(answering->arena, &finding->example, sizeof(finding->example));
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *other = &outcome->claims[i];
+        if (other->cell == finding->example.cell && other->kind == claim->kind &&
+            other->status == claim->status && strcmp(other->name, claim->name) == 0) {
+            answering->answer.claim = other;
+            answering->answer.cell = other->cell;
+        }
+    }
+}
+
 void answer_cite(struct answering *answering, enum outcome_question question,
                  const struct outcome_claim *claim)
 {
+    const bool is_first = !answering->has_subject;
     answering->is_status_explained |= claim->status == answering->outcome->status;
     answer_about(answering, question, claim->cell, claim);
+    if (is_first) {
+        follow_finding(answering, claim);
+    }
 }
 
 /* ------------------------------------------------------------------------------ the exit status */
@@ -125,22 +185,6 @@ static void say_withdrawn(struct answering *answering)
     }
 }
 
-/* A failure elsewhere must not make a doubted configuration look safe. */
-static void say_doubted_cell(struct answering *answering)
-{
-    const struct outcome *outcome = answering->outcome;
-    const struct outcome_claim *best = NULL;
-    for (uint32_t i = 0; i < outcome->claim_count && outcome->status != EXIT_UNKNOWN; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        const bool is_doubt = claim->status == EXIT_UNKNOWN && claim->cell != OUTCOME_WHOLE &&
-                              outcome->cells[claim->cell].status == EXIT_UNKNOWN;
-        best = is_doubt && (best == NULL || rank_of(claim) > rank_of(best)) ? claim : best;
-    }
-    if (best != NULL) {
-        answer_claim(answering, best);
-    }
-}
-
 /* --------------------------------------------------------------------------------- measurements */
 
 /* Returns true if that holds for the whole campaign. A decision has excluded the failed cells. */
@@ -159,23 +203,41 @@ static bool say_no_success(struct answering *answering)
         ok += outcome->cells[i].ok;
     }
     if (offered > 0) {
-        answer_say(answering, "%sno request succeeded: all %lld failed",
-                   answer_with_all(answering, is_member), (long long)offered);
+        answer_head(answering, "%sno request succeeded: all %lld failed",
+                    answer_with_all(answering, is_member), (long long)offered);
     }
     return offered > 0 && ok == 0;
 }
 
-/* What a model's passed checks cost. Real programs also fail requests while they start. */
-static void say_errors(struct answering *answering)
+/* A known bug of the model's library must not pass for a property of the design. */
+static void say_commit_stall(struct answering *answering)
 {
-    if (question_has_many_errors(&answering->outcome->cells[0]) &&
-        !spec_has_programs(answering->asked->cells[0].spec)) {
-        answer_measurements(answering);
+    const struct outcome *outcome = answering->outcome;
+    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+    bool has_any = false;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_INTERFERENCE &&
+            interference_find(claim->topic) == INTERFERENCE_COMMIT_STALL) {
+            const struct outcome_cell *cell = &outcome->cells[claim->cell];
+            is_member[claim->cell] |= cell->status != EXIT_HELD ||
+                                      cell->fail + cell->arms.stuck > 0 ||
+                                      answering->answer.data->statements != NULL;
+            has_any |= is_member[claim->cell];
+        }
+    }
+    if (has_any && answering->answer.question != OUTCOME_ASKS_CORRECTNESS) {
+        answering->headline_count = 0; /* it always has room for this */
+        answering->named = NULL;
+        answer_head(
+            answering,
+            "%sa known bug of libraft 0.15 stalled the commits, which 'groupCommit: true' avoids",
+            answer_with_all(answering, is_member));
     }
 }
 
 /* Says nothing unless all thresholds were met wherever they were evaluated. */
-static void say_thresholds_met(struct answering *answering)
+static void say_thresholds_met(struct answering *answering, bool has_checks)
 {
     const struct outcome *outcome = answering->outcome;
     const struct outcome_claim *first = NULL;
@@ -189,65 +251,36 @@ static void say_thresholds_met(struct answering *answering)
             count++;
         }
     }
-    /* Thresholds for single configurations also pin down bad results, so they approve nothing. */
-    const struct run_spec *spec = answering->asked->cells[0].spec;
-    bool is_by_cell = false;
-    for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        is_by_cell |= spec->thresholds[i].cell != NULL;
-    }
     if (first != NULL && are_met) {
         answer_cite(answering, OUTCOME_ASKS_THRESHOLD, first);
-        if (count == 1) {
-            answer_say(answering, "%sthe threshold '%s' was met",
-                       answer_with(answering, first->cell),
-                       first->name + strlen(first->topic) + strlen(": "));
-        } else if (!is_by_cell || answering->text.length == 0) {
-            answer_say(answering,
-                       is_by_cell ? "these are the results that the scenario's thresholds expect"
-                                  : "all thresholds were met");
-        }
+    }
+    /* Thresholds for single configurations also pin down bad results, so they approve nothing. */
+    if (first != NULL && are_met && !has_checks && !answer_compares_figures(answering)) {
+        answer_head(answering, "%s met",
+                    count > 1
+                        ? "all thresholds were"
+                        : arena_printf(answering->arena, "the threshold '%s' was", first->name));
     }
 }
 
-static const struct outcome_claim *find_change(const struct outcome *outcome, const char *topic)
-{
-    for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        if (outcome->claims[i].kind == OUTCOME_BASELINE &&
-            strcmp(outcome->claims[i].topic, topic) == 0) {
-            return &outcome->claims[i];
-        }
-    }
-    return NULL;
-}
-
-/* Adds the comparison with the baseline to the answer of a campaign that passed. */
+/* The section on the baseline has each change, and the seeds that an open one needs. */
 static void say_baseline(struct answering *answering)
 {
-    const char *name = answering->asked->baseline->name;
-    const struct outcome_claim *worse = find_change(answering->outcome, "worse");
-    const struct outcome_claim *unclear = find_change(answering->outcome, "unclear");
-    const struct outcome_claim *better = find_change(answering->outcome, "better");
-    const struct outcome_claim *runs = find_change(answering->outcome, "runs");
-    if (worse != NULL) {
-        answer_say(answering, "%s%s got worse than in the baseline '%s', within the allowed limit",
-                   answer_with(answering, worse->cell), worse->name, name);
-    } else if (unclear != NULL && unclear->needed == 0) {
-        answer_say(answering, "%s%s may differ from the baseline '%s': %s",
-                   answer_with(answering, unclear->cell), unclear->name, name, unclear->observed);
-    } else if (unclear != NULL) {
-        answer_say(
-            answering, "%s%s may differ from the baseline '%s': about %s would tell",
-            answer_with(answering, unclear->cell), unclear->name, name,
-            outcome_needed_text(answering->arena, unclear->needed, "seeds", unclear->boots_needed));
-    } else if (runs != NULL && runs->is_open) {
-        answer_say(answering, "the seeds are too few to compare metrics with the baseline '%s'",
-                   name);
-    } else if (better != NULL) {
-        answer_say(answering, "no regression from the baseline '%s' was found, and %s%s improved",
-                   name, answer_with(answering, better->cell), better->name);
-    } else {
-        answer_say(answering, "no regression from the baseline '%s' was found", name);
+    const struct outcome *outcome = answering->outcome;
+    const char *words = "no regression was found";
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_BASELINE && strcmp(claim->topic, "worse") == 0) {
+            words = arena_printf(answering->arena, "%s got worse, within the allowed limit",
+                                 claim->name);
+            break;
+        }
+        words = claim->kind == OUTCOME_BASELINE && claim->is_open
+                    ? "the seeds are too few to rule out a change"
+                    : words;
     }
+    answer_head(answering, "compared with the baseline '%s', %s", answering->asked->baseline->name,
+                words);
 }
 
 /* ----------------------------------------------------------------------------------- the answer */
@@ -258,60 +291,59 @@ static bool say_checks(struct answering *answering)
     return answer_outages(answering) || answer_failed_checks(answering);
 }
 
+/* What a campaign without a finding has shown. Figures that the scenario names come first. */
+static void say_pass(struct answering *answering, bool is_decided, bool has_no_success)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct question_metric *first = answering->answer.data->metrics;
+    const bool is_sweep = outcome->cell_count > 1;
+    const bool figures_lead =
+        outcome->measurement_count > 0 && (is_sweep || (first != NULL && first->has_caption));
+    if (figures_lead && !answering->has_edges) {
+        answer_measurements(answering);
+    }
+    const bool has_checks = answer_passed_checks(answering);
+    if (!figures_lead && (is_sweep || !has_checks) &&
+        (outcome->measurement_count > 0 || !has_no_success)) {
+        answer_measurements(answering);
+    }
+    if (!is_sweep && !has_checks && outcome->measurement_count == 0 &&
+        outcome->cells->recovered == outcome->runs) {
+        answer_head(answering, "the system recovered from the %s", answer_trigger(answering));
+    }
+    if (!is_decided) {
+        say_thresholds_met(answering, has_checks);
+    }
+    answer_unchecked_recovery(answering);
+}
+
 static void say_results(struct answering *answering, const struct outcome_claim *decisive)
 {
     const struct outcome *outcome = answering->outcome;
     /* An outage test has its own table, and its cases are no designs to compare. */
-    const bool is_outage_test = outcome_table_of(outcome, &outages_table)->row_count > 0;
-    const bool is_sweep = outcome->cell_count > 1 && !is_outage_test;
-    const bool names_metrics = answering->outcome->measurement_count > 0 && !is_outage_test;
+    const bool is_sweep =
+        outcome->cell_count > 1 && outcome_table_of(outcome, &outages_table)->row_count == 0;
     const bool is_decided = is_sweep && answer_decision(answering);
-    const bool has_no_success = answering->lead == NULL && say_no_success(answering);
+    const bool has_no_success = say_no_success(answering);
     bool has_finding = say_checks(answering);
     has_finding |= answer_recovery(answering);
-    if (answering->lead != NULL) { /* only known bugs have failed */
-        answer_say(answering, "the other configurations have failures");
-    }
     has_finding |= answer_availability(answering);
     if (decisive != NULL) {
-        answer_unrecovered(answering, decisive);
         if (!answering->is_status_explained) {
             answer_claim(answering, decisive);
         }
-        if (is_sweep) {
-            say_doubted_cell(answering);
-        }
         return;
     }
-    if (has_finding) {
-        answer_known_bug(answering);
-    }
-    const bool has_figures =
-        is_decided ? !has_finding : names_metrics || (!has_finding && !has_no_success);
-    /* What differs between configurations, or has a caption, comes before what holds in all. */
-    const struct question_metric *first = answering->answer.data->metrics;
-    const bool figures_lead = is_sweep || (first != NULL && first->has_caption);
-    if (has_figures && figures_lead) {
-        answer_measurements(answering);
-    }
-    const bool has_checks = !has_finding && answer_passed_checks(answering);
-    if (has_figures && !figures_lead && (names_metrics || !has_checks)) {
-        answer_measurements(answering);
-    } else if (has_figures && !figures_lead && outcome->cell_count == 1) {
-        say_errors(answering);
-    }
+    answer_known_bug(answering);
     if (!has_finding) {
-        answer_slow_recovery(answering);
-    }
-    if (!has_finding && !is_decided) {
-        say_thresholds_met(answering);
+        say_pass(answering, is_decided, has_no_success);
     }
     if (answering->asked->baseline != NULL) {
         say_baseline(answering);
     }
-    if (answering->text.length == 0) {
-        answer_say(answering, "%s ended without a failure, but no check or threshold was tested",
-                   answer_runs(answering, outcome->runs));
+    if (answering->headline_count == 0) {
+        answer_head(answering, "%s ended without a failure, but no check or threshold was tested",
+                    answer_runs(answering, outcome->runs));
     }
 }
 
@@ -321,25 +353,20 @@ static void say_all(struct answering *answering)
     const struct outcome_claim *decisive = decisive_claim(outcome);
     if (outcome->status == EXIT_NONDETERMINISM) {
         answer_cite(answering, OUTCOME_ASKS_OTHER, decisive);
-        answer_say(answering, "the system is not deterministic: %s", decisive->observed);
+        answer_head(answering, "the system is not deterministic: %s", decisive->observed);
     } else if (outcome->status == EXIT_INTERRUPTED) {
         answer_cite(answering, OUTCOME_ASKS_OTHER, decisive);
-        answer_say(answering, "the campaign was interrupted after %lld of %s",
-                   (long long)outcome->runs, answer_total(answering, (int64_t)outcome->asked));
+        answer_head(answering, "the campaign was interrupted after %lld of %s",
+                    (long long)outcome->runs, answer_total(answering, (int64_t)outcome->asked));
         answer_failed_checks(answering);
     } else if (answering->asked->cells[0].spec->regression.is_asked && decisive == NULL &&
                outcome->status == EXIT_HELD && !outcome->has_expected_failure) {
-        answer_say(answering, "the regression test did not fail in %s",
-                   answer_runs(answering, outcome->runs));
+        answer_head(answering, "the regression test did not fail in %s",
+                    answer_runs(answering, outcome->runs));
         answer_say(answering, "its faults and requests happened, and the system is alive");
     } else if (decisive != NULL && (outcome->runs == 0 || is_about_setup(decisive))) {
         answer_claim(answering, decisive);
-        const bool is_load_untested =
-            decisive->kind == OUTCOME_UNTESTED && decisive->cell != OUTCOME_WHOLE &&
-            outcome->cells[decisive->cell].offered > 0 && outcome->cells[decisive->cell].ok == 0;
-        if (!say_checks(answering) && is_load_untested && outcome->cell_count > 1) {
-            answer_measurements(answering);
-        }
+        say_checks(answering);
     } else {
         say_results(answering, decisive);
         answer_saturation(answering);
@@ -367,17 +394,22 @@ struct outcome_answer answer_of(const struct outcome *outcome, const struct aske
         .outages = outages,
         .outcome = outcome,
         .arena = arena,
-        .answer = {.cell = OUTCOME_WHOLE,
+        .answer = {.headline = "",
+                   .notes = "",
+                   .cell = OUTCOME_WHOLE,
                    .remark = is_reproduced ? "expected failure reproduced" : ""}};
     answering.answer.data = outcome->downtime_count > 0 ? question_of_estimates(&answering)
                                                         : question_of_runs(&answering);
     struct question *question = answering.answer.data;
     question->order = names_order(arena, question->positions, question->position_count);
-    text_init(&answering.text);
     answer_unrun_programs(&answering);
     say_all(&answering);
+    say_commit_stall(&answering);
     say_withdrawn(&answering);
-    ASSERT(answering.text.length > 0);
-    answering.answer.text = text_finish(&answering.text, arena);
+    answer_state_figures(&answering);
+    answer_rows(&answering);
+    ASSERT(*answering.answer.headline != '\0');
+    answering.answer.text =
+        names_join_words(arena, answering.answer.headline, answering.answer.notes);
     return answering.answer;
 }

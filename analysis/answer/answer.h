@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The last phase of an evaluation: chooses the sentences that every format shows first. It has no
- * access to the results file. */
+ * The last phase of an evaluation: chooses the headline, the rows and the notes that every format
+ * shows first. It has no access to the results file. */
 #ifndef SQUALL_ANALYSIS_ANSWER_H
 #define SQUALL_ANALYSIS_ANSWER_H
 

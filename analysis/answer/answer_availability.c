@@ -1,129 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The answer of a campaign that estimates availability. It states the figures, compares the
- * steps of a single curve, and names the assumptions. */
+ * The answer of a campaign that estimates availability: its figures, their main cause, and the
+ * assumptions. */
 #include "analysis/answer/answering.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/figures/downtime.h"
-#include "analysis/figures/setting_names.h"
 #include "sim/base/base.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/pinning.h"
 
-#include <math.h>
-#include <string.h>
-
-static bool is_measured(const struct outcome_downtime *row)
+static void say_cause(struct answering *answering, const struct outcome_downtime *row)
 {
-    return row != NULL && !row->seconds.is_bound && !downtime_is_lower_bound(row);
-}
-
-/* True if the confidence intervals show that `row` has more downtime. */
-static bool has_more(const struct outcome_downtime *row, const struct outcome_downtime *than)
-{
-    const double rounding_error = 1e-9 * row->seconds.value;
-    return is_measured(row) && is_measured(than) &&
-           downtime_difference(row, than).low > rounding_error;
-}
-
-/* Names the steps of a curve that add downtime. */
-static void say_setbacks(struct answering *answering, const struct question_metric *metric)
-{
-    const uint32_t positions = answering->answer.data->position_count;
-    uint32_t *points = arena_alloc_array(answering->arena, positions, sizeof(*points));
-    uint32_t count = 0;
-    struct interval factors = {INFINITY, 0};
-    for (uint32_t i = 1; i < positions; i++) {
-        if (has_more(metric->figures[i].estimate, metric->figures[i - 1].estimate)) {
-            const double factor = metric->figures[i].value / metric->figures[i - 1].value;
-            factors = (struct interval){fmin(factors.low, factor), fmax(factors.high, factor)};
-            points[count++] = i;
-            answer_state(answering,
-                         (struct question_statement){
-                             .kind = STATEMENT_MORE, .metric = metric, .point = i, .other = i - 1});
-        }
+    if (row->cause_count > 1) {
+        const struct downtime_cause *cause = downtime_largest_cause(row);
+        answer_say(answering, "%s%.0f%% of the downtime comes from %s",
+                   answer_with_estimate(answering, row), 100 * cause->share, cause->title);
     }
-    const bool has_one_factor = factors.low >= 1.1 && factors.high < 1.05 * factors.low;
-    if (count > 0) {
-        answer_say(answering, "with %s, the downtime is %s with the next smaller count",
-                   answer_positions(answering, points, count),
-                   has_one_factor
-                       ? arena_printf(answering->arena, "about %.1f times as high as", factors.high)
-                       : "higher than");
-    }
-}
-
-static void say_open_steps(struct answering *answering, const struct question_metric *metric)
-{
-    const uint32_t positions = answering->answer.data->position_count;
-    const char **steps = arena_alloc_array(answering->arena, positions, sizeof(*steps));
-    uint32_t count = 0;
-    for (uint32_t i = 1; i < positions; i++) {
-        const struct outcome_downtime *before = metric->figures[i - 1].estimate;
-        const struct outcome_downtime *row = metric->figures[i].estimate;
-        const struct outcome_range gain = downtime_difference(before, row);
-        if (is_measured(before) && is_measured(row) && !(gain.low >= 0 || gain.high <= 0)) {
-            answer_state(answering,
-                         (struct question_statement){
-                             .kind = STATEMENT_OPEN, .metric = metric, .point = i, .other = i - 1});
-            steps[count++] =
-                names_join_words(answering->arena, "for",
-                                 answer_positions(answering, (const uint32_t[]){i - 1, i}, 2));
-        }
-    }
-    if (count > 0) {
-        answer_say(answering, "the confidence intervals overlap %s",
-                   answer_list(answering, steps, count));
-    }
-}
-
-/* The largest cause, and those that have the same rounded percentage; "": there is only one. */
-static const char *main_causes_of(struct answering *answering, const struct outcome_downtime *row,
-                                  uint32_t *count)
-{
-    const char **titles =
-        arena_alloc_array(answering->arena, row->cause_count + 1, sizeof(*titles));
-    *count = 0;
-    for (uint32_t i = 0; i < row->cause_count && row->cause_count > 1; i++) {
-        if (lrint(100 * row->causes[i].share) == lrint(100 * downtime_largest_cause(row)->share)) {
-            titles[(*count)++] = row->causes[i].title;
-        }
-    }
-    return answer_list(answering, titles, *count);
-}
-
-/* The main cause at the position `last`, and from where on a count has that cause. */
-static void say_cause(struct answering *answering, const struct question_metric *metric,
-                      uint32_t last)
-{
-    const struct question *question = answering->answer.data;
-    uint32_t count = 0;
-    const char *causes = main_causes_of(answering, metric->figures[last].estimate, &count);
-    if (count == 0) {
-        return;
-    }
-    uint32_t first = last;
-    for (uint32_t other = 0;
-         question->is_curve && question->unit != NULL && first > 0 &&
-         strcmp(causes, main_causes_of(answering, metric->figures[first - 1].estimate, &other)) ==
-             0;) {
-        first--;
-    }
-    for (uint32_t i = first; i <= last; i++) {
-        answer_state(answering, (struct question_statement){.kind = STATEMENT_MAIN_CAUSE,
-                                                            .metric = metric,
-                                                            .point = i,
-                                                            .name = causes});
-    }
-    answer_say(answering, "%sthe largest %s %s (%.0f%%%s%s%s)",
-               first == 0 && (first < last || question->position_count == 1)
-                   ? ""
-                   : arena_printf(answering->arena, first < last ? "from %s on, " : "with %s, ",
-                                  question->positions[first]),
-               count > 1 ? "causes are" : "cause is", causes,
-               100 * downtime_largest_cause(metric->figures[last].estimate)->share,
-               count > 1 ? " each" : "", first < last ? " with " : "",
-               first < last ? question->positions[last] : "");
 }
 
 static void say_validated(struct answering *answering)
@@ -137,26 +29,7 @@ static void say_validated(struct answering *answering)
             claim->kind == OUTCOME_DECOMPOSITION && claim->status == EXIT_HELD && !claim->is_open;
     }
     if (count > 0 && agreeing == count) {
-        answer_say(answering, "the validation runs agree with the estimate");
-    }
-}
-
-/* Explains "at most" and "at least". */
-static void say_bounds(struct answering *answering, const struct question_metric *metric)
-{
-    bool has_upper = false;
-    bool has_lower = false;
-    for (uint32_t i = 0; i < question_point_count(answering->answer.data); i++) {
-        const struct outcome_downtime *row = metric->figures[i].estimate;
-        has_upper |= row != NULL && row->seconds.is_bound;
-        has_lower |= row != NULL && downtime_is_lower_bound(row);
-    }
-    if (has_upper) {
-        answer_say(answering, "where no outage was observed, only an upper bound can be known");
-    }
-    if (has_lower) {
-        answer_say(answering,
-                   "not every outage was observed to its end, so the downtime may be far longer");
+        answer_head(answering, "the validation runs agree with the estimate");
     }
 }
 
@@ -176,9 +49,9 @@ void answer_unrun_programs(struct answering *answering)
         }
     }
     if (count > 0) {
-        answer_say(answering, "%sno program ran, and failover was assumed to %s",
-                   count < asked->cell_count ? answer_with_all(answering, is_unrun) : "",
-                   is_stated ? "take the stated time" : "be perfect");
+        answer_head(answering, "%sno program ran, and failover was assumed to %s",
+                    count < asked->cell_count ? answer_with_all(answering, is_unrun) : "",
+                    is_stated ? "take the stated time" : "be perfect");
     }
 }
 
@@ -262,8 +135,8 @@ bool answer_availability(struct answering *answering)
     }
     const struct question *question = answering->answer.data;
     const struct question_metric *first = question->metrics;
-    const struct question_figure *focus = focus_of(question);
-    const bool is_decided = answering->answer.decision != NULL;
+    const struct question_figure *focus =
+        answering->fewest != NULL ? answering->fewest : focus_of(question);
     const struct run_spec *spec = answering->asked->cells[focus->cell].spec;
     answer_about(answering, OUTCOME_ASKS_AVAILABILITY, focus->cell, NULL);
     if (answering->outcome->status == EXIT_HELD && !has_requirement(answering)) {
@@ -272,24 +145,26 @@ bool answer_availability(struct answering *answering)
     }
     say_validated(answering);
     for (const struct question_metric *metric = first; metric != NULL; metric = metric->next) {
-        if (metric->source == QUESTION_ESTIMATE && !is_decided) {
+        if (metric->source == QUESTION_ESTIMATE && !answering->has_edges) {
             answer_metric(answering, metric);
         }
+    }
+    if (question->objective != NULL && question_point_count(question) == 1 &&
+        focus->crossed == NULL) {
+        answer_head(answering, "that %s %s",
+                    focus->is_failed ? "misses"
+                    : focus->is_open ? "may miss"
+                                     : "meets",
+                    question->objective);
     }
     for (uint32_t i = 0; i < answering->outcome->downtime_count; i++) {
         if (answering->outcome->downtimes[i].is_loss) {
             return true; /* a placement has neither causes nor repairs */
         }
     }
-    if (question->variant_count == 1 && !is_decided) {
-        /* Positions that differ in more than their count are no steps. */
-        if (question->is_curve && question->unit != NULL) {
-            say_setbacks(answering, first);
-        }
-        say_cause(answering, first, (uint32_t)(focus - first->figures));
-        say_open_steps(answering, first);
+    if (question->variant_count == 1) {
+        say_cause(answering, focus->estimate);
     }
-    say_bounds(answering, first);
     answer_store_figures(answering);
     answer_error_budget(answering, focus->estimate);
     say_placement(answering, spec);

@@ -22,45 +22,32 @@ static bool has_setting(const struct outcome_cell *cell, const struct outcome_se
     return false;
 }
 
-/* Names the member `first` together with as many unnamed members as one of its settings covers,
- * with at most one exception: "sync=full (except journal=delete)". Marks those members as named. */
+/* Names the member `first`, by the setting that covers the most unnamed members and no other cell.
+ * Marks those members as named. */
 static const char *take_term(struct answering *answering, const bool *is_member, bool *is_named,
                              uint32_t first)
 {
-    struct arena *arena = answering->arena;
     const struct outcome *outcome = answering->outcome;
     const struct outcome_setting *best = NULL;
-    const char *term = answer_name(answering, first);
-    int64_t best_gain = 1;
+    uint32_t best_gain = 1;
     for (uint32_t k = 0; k < outcome->cells[first].setting_count; k++) {
         const struct outcome_setting *setting = &outcome->cells[first].settings[k];
-        const struct outcome_cell *exception = NULL;
-        uint32_t exceptions = 0;
-        int64_t gain = 0;
+        bool has_others = false;
+        uint32_t gain = 0;
         for (uint32_t i = 0; i < outcome->cell_count; i++) {
-            if (has_setting(&outcome->cells[i], setting) && !is_named[i]) {
-                gain += is_member[i] ? 1 : -1;
-                exceptions += !is_member[i];
-                exception = is_member[i] ? exception : &outcome->cells[i];
-            }
+            gain += has_setting(&outcome->cells[i], setting) && !is_named[i];
+            has_others |= has_setting(&outcome->cells[i], setting) && !is_member[i];
         }
-        if (exceptions > 1 || gain <= best_gain) {
-            continue;
-        }
-        best = setting;
-        best_gain = gain;
-        term = names_of_setting(arena, setting);
-        if (exception != NULL) {
-            term = arena_printf(arena, "%s (except %s)", term,
-                                names_join(arena, names_of_settings(arena, exception, 0, k),
-                                           names_of_settings(arena, exception, k + 1, UINT32_MAX)));
+        if (!has_others && gain > best_gain) {
+            best = setting;
+            best_gain = gain;
         }
     }
     for (uint32_t i = 0; i < outcome->cell_count && best != NULL; i++) {
-        is_named[i] |= is_member[i] && has_setting(&outcome->cells[i], best);
+        is_named[i] |= has_setting(&outcome->cells[i], best);
     }
     is_named[first] = true;
-    return term;
+    return best != NULL ? names_of_setting(answering->arena, best) : answer_name(answering, first);
 }
 
 /* "with A and with B", if each term is preceded by `word`; NULL: it takes too many terms. */
@@ -194,10 +181,7 @@ static const char *name_some(struct answering *answering, const bool *is_member,
     }
     const char *terms = terms_of(answering, is_member, "with");
     const char *exceptions = terms_of(answering, is_other, "");
-    /* An exception from an exception is hard to read. */
-    const bool is_plain = exceptions != NULL && strstr(exceptions, "(except ") == NULL;
-    if (is_plain && (terms == NULL || (count + 1 == all && count > TERMS_MAX))) {
-        answering->excepted = is_other;
+    if (exceptions != NULL && (terms == NULL || (count + 1 == all && count > TERMS_MAX))) {
         return arena_printf(arena, "in all configurations except %s", exceptions);
     }
     const bool *first = memchr(is_member, true, all);
@@ -216,11 +200,8 @@ const char *answer_settings(struct answering *answering, const bool *is_member)
         last = is_member[i] ? i : last;
     }
     ASSERT(count > 0);
-    const bool has_lead_named_them = answering->lead != NULL && answering->excepted != NULL &&
-                                     memcmp(answering->excepted, is_member, all) == 0;
     const char *text =
-        has_lead_named_them ? (count == 1 ? "in that one" : "in those")
-        : count == 1  ? names_join_words(answering->arena, "with", answer_name(answering, last))
+        count == 1    ? names_join_words(answering->arena, "with", answer_name(answering, last))
         : count < all ? name_some(answering, is_member, count)
         : all == 2    ? "in both configurations"
                       : arena_printf(answering->arena, "in all %u configurations", all);

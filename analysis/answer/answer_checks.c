@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The answer of the checks. A failure names one check: an unexpected failure before an expected
- * one, and lost writes before anything else. A pass names only checks that passed in every run. */
+ * one, and corrupt data or lost writes before anything else. A pass names only checks that passed
+ * in every run. */
 #include "analysis/answer/answering.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/answer/stale_reads.h"
@@ -15,9 +16,12 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/lifecycle.h"
 
+#include <math.h>
 #include <string.h>
 
-#define CHECKS_NAMED 3
+#define CHECKS_NAMED  3
+#define FEW_SUCCESSES 0.5
+#define COST_MIN      0.05 /* of the success rate, which a safe configuration gives up */
 
 static enum outcome_question question_of(const struct outcome_claim *claim)
 {
@@ -126,7 +130,9 @@ static bool is_failed(const struct outcome_claim *claim)
 static uint32_t rank_of(const struct answering *answering, const struct outcome_claim *claim)
 {
     const bool is_cause = !figures_check(answering->figures, claim->cell, claim->name)->is_late;
-    return (claim->is_expected ? 0u : 4u) + (is_cause ? 2u : 0u) +
+    const struct outcome_finding *finding = answer_finding_of(answering->outcome, claim);
+    return (claim->is_expected ? 0u : 8u) + (is_cause ? 4u : 0u) +
+           (finding != NULL && finding->is_corruption ? 2u : 0u) +
            (strcmp(claim->name, SPEC_LOST_WRITES_CHECK) == 0 ? 1u : 0u);
 }
 
@@ -149,24 +155,42 @@ struct subset {
     int64_t runs;
     int64_t violated;
     int64_t undecided;
-    int64_t lost_most;
-    bool is_lost_unknown;
+    int64_t lost;
+    int64_t acknowledged; /* writes; 0: not counted */
+    int64_t settled;      /* of these: kept or lost */
+    int64_t emptied;      /* runs */
+    int64_t offered;
+    int64_t ok;
+    bool is_corruption;      /* only the runs that read a corrupt value count as violated */
     bool is_sample;          /* false: the runs cover every crash point */
     uint64_t missing_faults; /* the complement of check_row.preceding, for all of these cells */
 };
 
-static void add_cell(const struct answering *answering, const struct outcome_claim *claim,
+static void add_cell(const struct answering *answering, uint32_t index, const char *check,
                      struct subset *subset)
 {
-    const struct check_row *row = figures_check(answering->figures, claim->cell, claim->name);
-    subset->is_member[claim->cell] = true;
-    subset->runs += question_runs_tested(answering, claim->cell);
-    subset->is_sample |= !question_is_exhaustive(answering, claim->cell);
-    subset->violated += row->violated;
+    const struct check_row *row = figures_check(answering->figures, index, check);
+    const struct outcome_cell *cell = &answering->outcome->cells[index];
+    subset->is_member[index] = true;
+    subset->runs += question_runs_tested(answering, index);
+    subset->is_sample |= !question_is_exhaustive(answering, index);
+    subset->offered += cell->offered;
+    subset->ok += cell->ok;
+    if (row == NULL) {
+        return;
+    }
+    const struct outcome_writes writes =
+        strcmp(check, SPEC_LOST_WRITES_CHECK) == 0 ? cell->writes : (struct outcome_writes){0};
+    const int64_t lost = writes.acknowledged == 0                   ? row->lost
+                         : answering->outcome->has_only_stale_reads ? writes.missed
+                                                                    : writes.lost;
+    subset->violated += subset->is_corruption ? cell->writes.corrupt_runs : row->violated;
     subset->undecided += row->unknown;
-    subset->lost_most = row->lost_most > subset->lost_most ? row->lost_most : subset->lost_most;
     subset->missing_faults |= ~row->preceding;
-    subset->is_lost_unknown |= row->lost_most == 0;
+    subset->lost += lost;
+    subset->acknowledged += writes.acknowledged;
+    subset->settled += writes.kept + writes.lost;
+    subset->emptied += writes.emptied_runs;
 }
 
 static bool passed_every_run(const struct answering *answering, const struct outcome_claim *claim)
@@ -176,48 +200,6 @@ static bool passed_every_run(const struct answering *answering, const struct out
     return cell->status != EXIT_UNKNOWN && claim->status == EXIT_HELD && !claim->is_open &&
            row != NULL && row->violated + row->known == 0 &&
            row->runs >= cell->runs - cell->inconclusive;
-}
-
-/* Returns false if no other check failed. */
-static bool say_other_failures(struct answering *answering, const struct outcome_claim *chosen,
-                               const struct subset *failed)
-{
-    const struct outcome *outcome = answering->outcome;
-    const char *clauses[CHECKS_NAMED];
-    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < outcome->check_count; i++) {
-        const struct outcome_check *check = &outcome->checks[i];
-        if (check->violated == check->withdrawn || strcmp(check->name, chosen->name) == 0 ||
-            check_has(check->name, CHECK_OF_ARMS)) {
-            continue;
-        }
-        if (count < CHECKS_NAMED) {
-            clauses[count] = arena_printf(
-                answering->arena, "%s in %s", answer_failed_phrase(answering, check->name),
-                answer_runs(answering, check->violated - check->withdrawn));
-        }
-        count++;
-        for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
-            const struct check_row *row = figures_check(answering->figures, cell, check->name);
-            is_member[cell] |= row != NULL && row->violated > 0 &&
-                               outcome_withdrawn_by(outcome, cell, check->name) == NULL;
-        }
-    }
-    if (count > CHECKS_NAMED) {
-        clauses[CHECKS_NAMED - 1] =
-            arena_printf(answering->arena, "%u other checks failed", count - CHECKS_NAMED + 1);
-    }
-    if (count > 0) {
-        const bool is_same =
-            memcmp(is_member, failed->is_member, outcome->cell_count * sizeof(bool)) == 0;
-        answer_say(answering, "%s%s",
-                   !is_same     ? answer_with_all(answering, is_member)
-                   : count == 1 ? "another check found that "
-                                : "other checks found that ",
-                   answer_list(answering, clauses, min_u32(count, CHECKS_NAMED)));
-    }
-    return count > 0;
 }
 
 /* A configuration in which another check failed must not be presented as safe. */
@@ -250,19 +232,6 @@ static const struct outcome_claim *passed_claim(const struct outcome *outcome,
     return NULL;
 }
 
-/* The guarantee that remains, if a sweep has only one check apart from the failed one. */
-static void say_remaining(struct answering *answering)
-{
-    const struct outcome *outcome = answering->outcome;
-    for (uint32_t i = 0; outcome->check_count == 2 && i < 2 && outcome->cell_count > 1; i++) {
-        const struct outcome_check *check = &outcome->checks[i];
-        if (passed_claim(outcome, check) != NULL && outcome->status == EXIT_HELD) {
-            answer_say(answering, "in all configurations, %s",
-                       passed_phrase(answering, check->name));
-        }
-    }
-}
-
 static void say_stale_reads(struct answering *answering)
 {
     const struct stale_reads runs = answering->figures->stale_reads;
@@ -276,36 +245,32 @@ static void say_stale_reads(struct answering *answering)
     }
 }
 
-/* What the number of failed runs does not tell. */
-static void say_reservations(struct answering *answering, const char *check, int64_t undecided)
-{
-    if (undecided > 0) {
-        answer_say(answering, "this check was undecided in %s",
-                   undecided == 1
-                       ? "1 other run"
-                       : arena_printf(answering->arena, "%lld other runs", (long long)undecided));
-    }
-    if (strcmp(check, SPEC_LOST_WRITES_CHECK) == 0) {
-        say_stale_reads(answering);
-    }
-}
-
-/* "3 acknowledged jobs were lost", if every failed run has counted its losses. */
+/* "at least 3 of 70 acknowledged writes were lost", in all runs together. */
 static const char *damage_of(struct answering *answering, const char *check,
                              const struct subset *failed)
 {
-    if (failed->is_lost_unknown) {
+    struct arena *arena = answering->arena;
+    if (failed->is_corruption) {
+        return "reads returned values that no client wrote";
+    }
+    if (failed->lost == 0) {
         return answer_failed_phrase(answering, check);
     }
     const bool are_writes = strcmp(check, SPEC_LOST_WRITES_CHECK) == 0;
-    const bool is_one = failed->lost_most == 1;
-    const char *noun = are_writes ? "write" : strcmp(check, "queue") == 0 ? "job" : "element";
-    const char *amount = arena_printf(answering->arena, "%s%lld acknowledged %s%s",
-                                      failed->violated > 1 && !is_one ? "up to " : "",
-                                      (long long)failed->lost_most, noun, is_one ? "" : "s");
-    return are_writes && answering->outcome->has_only_stale_reads
-               ? arena_printf(answering->arena, "reads missed %s", amount)
-               : arena_printf(answering->arena, "%s %s lost", amount, is_one ? "was" : "were");
+    const bool is_missed = are_writes && answering->outcome->has_only_stale_reads;
+    const bool is_exact =
+        is_missed || (failed->acknowledged > 0 && failed->settled == failed->acknowledged);
+    const char *amount =
+        arena_printf(arena, "%s%s%s%s acknowledged %s%s", is_exact ? "" : "at least ",
+                     answer_count(arena, failed->lost), failed->acknowledged > 0 ? " of " : "",
+                     failed->acknowledged > 0 ? answer_count(arena, failed->acknowledged) : "",
+                     are_writes                    ? "write"
+                     : strcmp(check, "queue") == 0 ? "job"
+                                                   : "element",
+                     failed->lost == 1 && failed->acknowledged == 0 ? "" : "s");
+    return is_missed
+               ? arena_printf(arena, "reads missed %s,", amount)
+               : arena_printf(arena, "%s %s lost,", amount, failed->lost == 1 ? "was" : "were");
 }
 
 /* ", after power loss": the faults that came before the violation in each of these runs. An
@@ -336,23 +301,50 @@ static bool has_died_without_disk(const struct outcome_findings *findings)
     return has_died;
 }
 
-/* The configurations that avoid the failure, and what that costs if most requests fail there. */
-static void say_control(struct answering *answering, const struct subset *passed,
-                        const char *phrase)
+/* ", but only 73% of the requests succeeded", if that is below the limit. */
+static const char *cost_of(struct arena *arena, const struct subset *subset, double limit)
 {
-    struct outcome_cell all = {0};
-    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
-        all.offered += passed->is_member[i] ? answering->outcome->cells[i].offered : 0;
-        all.ok += passed->is_member[i] ? answering->outcome->cells[i].ok : 0;
+    const double success = (double)subset->ok / (double)subset->offered;
+    return success < limit ? arena_printf(arena, ", but only %s of the requests succeeded",
+                                          question_percent(arena, success))
+                           : "";
+}
+
+/* The configurations that avoid the failure, and what that costs. */
+static void say_control(struct answering *answering, const struct outcome_claim *chosen,
+                        const struct subset *failed)
+{
+    const struct outcome *outcome = answering->outcome;
+    struct subset passed = {
+        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool))};
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_CHECK && strcmp(claim->name, chosen->name) == 0 &&
+            passed_every_run(answering, claim) && !has_other_failure(answering, claim)) {
+            add_cell(answering, claim->cell, claim->name, &passed);
+        }
     }
-    const char *cost =
-        2 * all.ok < all.offered && answering->outcome->measurement_count == 0
-            ? arena_printf(answering->arena, ", but only %s of the requests succeeded",
-                           question_percent(answering->arena, (double)all.ok / (double)all.offered))
-            : "";
-    answer_say(answering, "%s%s in %s%s%s", answer_with_all(answering, passed->is_member), phrase,
-               answer_runs(answering, passed->runs),
-               passed->is_sample ? "" : ", which cover every crash point", cost);
+    /* A check that every run has, such as that for crashes, has no claim where it passed. */
+    const bool has_claims = passed.runs > 0;
+    for (uint32_t i = 0; i < outcome->cell_count && !has_claims; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        if (cell->status == EXIT_HELD && cell->pass == cell->runs &&
+            !spec_has_check(answering->asked->cells[i].spec, chosen->name)) {
+            add_cell(answering, i, chosen->name, &passed);
+        }
+    }
+    if (passed.runs > 0) {
+        answer_head(answering, "%s%s in %s%s%s", answer_with_all(answering, passed.is_member),
+                    !has_claims ? "no check failed"
+                    : captions_of_check(answering->asked, chosen->name) != NULL
+                        ? "that did not happen"
+                        : passed_phrase(answering, chosen->name),
+                    answer_runs(answering, passed.runs),
+                    passed.is_sample ? "" : ", which cover every crash point",
+                    cost_of(answering->arena, &passed,
+                            fmax(FEW_SUCCESSES,
+                                 ((double)failed->ok / (double)failed->offered) - COST_MIN)));
+    }
 }
 
 bool answer_failed_checks(struct answering *answering)
@@ -362,58 +354,48 @@ bool answer_failed_checks(struct answering *answering)
     if (chosen == NULL) {
         return false;
     }
+    const struct outcome_finding *finding = answer_finding_of(outcome, chosen);
     struct subset failed = {
-        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool))};
-    struct subset passed = {
-        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool))};
+        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool)),
+        .is_corruption = finding != NULL && finding->is_corruption};
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
-        if (claim->kind != OUTCOME_CHECK || strcmp(claim->name, chosen->name) != 0) {
-            continue;
-        }
-        if (is_failed(claim) && claim->is_expected == chosen->is_expected) {
-            add_cell(answering, claim, &failed);
-        } else if (passed_every_run(answering, claim) && !has_other_failure(answering, claim)) {
-            add_cell(answering, claim, &passed);
+        if (is_failed(claim) && strcmp(claim->name, chosen->name) == 0 &&
+            claim->is_expected == chosen->is_expected &&
+            (!failed.is_corruption || outcome->cells[claim->cell].writes.corrupt_runs > 0)) {
+            add_cell(answering, claim->cell, claim->name, &failed);
         }
     }
-    /* A check that every run has, such as that for crashes, has no claim where it passed. */
-    const bool has_passing_claims = passed.runs > 0;
-    for (uint32_t i = 0; i < outcome->cell_count && !has_passing_claims; i++) {
-        const struct outcome_cell *cell = &outcome->cells[i];
-        passed.is_member[i] = cell->status == EXIT_HELD && cell->pass == cell->runs &&
-                              !spec_has_check(answering->asked->cells[i].spec, chosen->name);
-        passed.runs += passed.is_member[i] ? cell->runs : 0;
-        passed.is_sample = true;
-    }
-
     const struct check_row *row = figures_check(answering->figures, chosen->cell, chosen->name);
     const bool is_partial = row != NULL && row->is_partial;
     answer_cite(answering, question_of(chosen), chosen);
     const char *after = after_text(answering, &failed, chosen);
-    answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
-               is_partial ? PARTIAL_RECOVERY_PHRASE : damage_of(answering, chosen->name, &failed),
-               (long long)failed.violated, answer_total(answering, failed.runs), after);
+    answer_head(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
+                is_partial ? PARTIAL_RECOVERY_PHRASE : damage_of(answering, chosen->name, &failed),
+                (long long)failed.violated, answer_total(answering, failed.runs), after);
+    if (failed.emptied > 0) {
+        answer_head(answering, "the store was then empty in %s",
+                    answer_runs(answering, failed.emptied));
+    }
+    if (answering->answer.decision == NULL) {
+        say_control(answering, chosen, &failed);
+    }
     if (has_died_without_disk(outcome->findings)) {
         answer_say(answering, "a member cannot rejoin after a lost disk, so it needs an operator");
     }
-    say_reservations(answering, chosen->name, failed.undecided);
+    if (failed.undecided > 0) {
+        answer_say(answering, "this check was undecided in %s",
+                   answer_runs(answering, failed.undecided));
+    }
+    if (strcmp(chosen->name, SPEC_LOST_WRITES_CHECK) == 0) {
+        say_stale_reads(answering);
+    }
     if (is_partial) {
         answer_say(answering, "in the shortest, %s", chosen->message);
     }
     if (is_partial && spec_has_programs(answering->asked->cells[chosen->cell].spec)) {
         answer_say(answering, "replay it with --program-log to see the programs' output");
     }
-    const bool has_others = say_other_failures(answering, chosen, &failed);
-    if (passed.runs > 0 && answering->answer.decision == NULL) {
-        say_control(answering, &passed,
-                    !has_passing_claims ? "no check failed"
-                    : has_others        ? "none of these checks failed"
-                    : captions_of_check(answering->asked, chosen->name) != NULL
-                        ? "that did not happen"
-                        : passed_phrase(answering, chosen->name));
-    }
-    say_remaining(answering);
     if (outcome->filesystems.needed != NULL) {
         answer_say(answering, "runs failed only with the file system %s",
                    outcome->filesystems.needed);
@@ -426,7 +408,7 @@ bool answer_failed_checks(struct answering *answering)
 /* " with power loss", " without injected faults" */
 static const char *conditions_of(struct answering *answering)
 {
-    const char *faults = answer_faults(answering);
+    const char *faults = answer_some_faults(answering, UINT64_MAX);
     int64_t injected = 0;
     for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
         injected += answering->outcome->cells[i].struck;
@@ -443,30 +425,29 @@ static const char *conditions_of(struct answering *answering)
                               (long long)(injected - answering->outcome->inconclusive), faults);
 }
 
-/* The answer is about the application, so it omits the bugs of images. */
-static bool has_only_image_defects(const struct outcome_findings *findings)
+/* The answer is about the application, so it omits the bugs of images. A repetition has made up for
+ * a spoiled run. */
+static const struct outcome_finding *known_bug_of(const struct outcome_findings *findings)
 {
-    bool has_only = findings != NULL && findings->count > 0;
-    for (uint32_t i = 0; has_only && i < findings->count; i++) {
-        has_only = findings->items[i].is_of_image || !findings->items[i].is_accepted;
-    }
-    return has_only;
-}
-
-bool answer_known_bug(struct answering *answering)
-{
-    const struct outcome *outcome = answering->outcome;
-    for (uint32_t i = 0; i < outcome->check_count; i++) {
-        const struct outcome_check *check = &outcome->checks[i];
-        if (check->known > 0 && !has_only_image_defects(outcome->findings)) {
-            answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
-            answer_say(answering, "%s in %lld of %s, which the scenario lists as a known bug",
-                       answer_failed_phrase(answering, check->name), (long long)check->known,
-                       answer_total(answering, outcome->runs));
-            return true;
+    for (uint32_t i = 0; i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (finding->is_accepted && !finding->is_of_image &&
+            finding->runs > finding->spoiled_runs) {
+            return finding;
         }
     }
-    return false;
+    return NULL;
+}
+
+void answer_known_bug(struct answering *answering)
+{
+    const struct outcome_finding *finding = known_bug_of(answering->outcome->findings);
+    if (finding != NULL) {
+        answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
+        answer_head(answering, "a known bug occurred in %lld of %s: %s", (long long)finding->runs,
+                    answer_total(answering, answering->outcome->runs),
+                    answer_failed_phrase(answering, finding->example.reason));
+    }
 }
 
 /* "the workload 'test' completed", or NULL if that is not known for all runs. */
@@ -502,7 +483,7 @@ bool answer_passed_checks(struct answering *answering)
     const struct outcome *outcome = answering->outcome;
     const char **phrases =
         arena_alloc_array(answering->arena, outcome->check_count + 1, sizeof(*phrases));
-    const bool has_known_bug = answer_known_bug(answering);
+    const bool has_known_bug = known_bug_of(outcome->findings) != NULL;
     const char *workload = has_known_bug ? NULL : workload_phrase(answering);
     uint32_t count = 0;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
@@ -527,10 +508,15 @@ bool answer_passed_checks(struct answering *answering)
             arena_printf(answering->arena, "%u other checks passed", count - CHECKS_NAMED + 1);
         count = CHECKS_NAMED;
     }
+    struct subset all = {0};
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        all.offered += outcome->cells[i].offered;
+        all.ok += outcome->cells[i].ok;
+    }
     if (count > 0) {
-        answer_say(answering, "%s in %s%s", answer_list(answering, phrases, count),
-                   answer_runs(answering, outcome->runs - outcome->inconclusive),
-                   conditions_of(answering));
+        answer_head(answering, "%s in %s%s%s", answer_list(answering, phrases, count),
+                    answer_runs(answering, outcome->runs - outcome->inconclusive),
+                    conditions_of(answering), cost_of(answering->arena, &all, FEW_SUCCESSES));
     }
     return count > 0 || has_known_bug;
 }

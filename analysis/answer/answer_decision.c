@@ -3,7 +3,8 @@
  * The decision of a sweep: the settings that meet all thresholds and checks, and what ends that
  * range. A configuration meets them only if each of its claims is decided and holds. An expected
  * failure is a failure here. Thresholds for single configurations approve nothing, because they
- * also pin down bad results.
+ * also pin down bad results. A replica count is recommended only against an objective, or a
+ * threshold on an estimate such as the downtime.
  *
  * For example, latencies of 10, 40 and 80 ms give "The system meets the threshold up to
  * latency=40ms, but with latency=80ms, the p99 latency was 164 ms (required: < 100ms)". */
@@ -31,6 +32,7 @@ struct design {
     uint32_t thresholds;
     uint32_t crossings;
     bool has_checks;
+    bool has_target;                     /* a threshold on an estimate */
     bool fails_check;                    /* or the recovery test */
     const struct outcome_claim *crossed; /* the first */
 };
@@ -81,6 +83,7 @@ static void take_claim(struct design *design, const struct outcome_claim *claim,
                                                                        : NOT_ASKED;
     design->result = result > design->result ? result : design->result;
     design->thresholds += threshold != NULL;
+    design->has_target |= threshold != NULL && threshold->estimate.service != NULL;
     design->has_checks |= is_check;
     design->fails_check |= is_check && fails;
     if (threshold != NULL && fails && design->crossings++ == 0) {
@@ -128,13 +131,18 @@ static struct design design_of(const struct deciding *of, uint32_t point, const 
         design.fails_check |= is_verdict && metric->figures[point].is_failed;
         is_recovery_test |= metric->source == QUESTION_RECOVERY;
     }
+    const bool has_objective = of->question->objective != NULL;
     const bool is_unsettled =
         cell->missing > 0 || standing_is_withdrawn(cell->standing) ||
+        (has_objective && main->is_open) ||
         (is_recovery_test && cell->arms.verdicts[OUTCOME_STABLE] < cell->runs);
-    design.result = design.fails_check || design.result == FAILS     ? FAILS
-                    : is_unsettled                                   ? OPEN
-                    : is_recovery_test && design.result == NOT_ASKED ? MEETS
-                                                                     : design.result;
+    if (design.fails_check || design.result == FAILS || (has_objective && main->is_failed)) {
+        design.result = FAILS;
+    } else if (is_unsettled) {
+        design.result = OPEN;
+    } else if ((is_recovery_test || has_objective) && design.result == NOT_ASKED) {
+        design.result = MEETS;
+    }
     return design;
 }
 
@@ -262,7 +270,9 @@ static const struct question_metric *metric_of(const struct deciding *of,
 static const char *reason_of(const struct deciding *of, const struct design *design)
 {
     if (design->crossed == NULL) {
-        return arena_printf(of->arena, "with %s, the result is unknown", name_of(of, design));
+        return arena_printf(of->arena, "with %s, %s", name_of(of, design),
+                            design->result == FAILS ? "it misses the objective"
+                                                    : "the result is unknown");
     }
     const struct question_metric *metric = metric_of(of, design);
     const struct outcome_claim *claim = design->crossed;
@@ -338,6 +348,7 @@ struct tally {
     uint32_t results[FAILS + 1];
     uint32_t thresholds; /* the most of one design */
     bool has_checks;
+    bool has_target;
     bool fails_check;
     bool crosses;
     bool *is_meeting; /* by cell */
@@ -352,6 +363,7 @@ static struct tally tally_of(const struct deciding *of)
         tally.results[design->result]++;
         tally.thresholds =
             design->thresholds > tally.thresholds ? design->thresholds : tally.thresholds;
+        tally.has_target |= design->has_target;
         tally.has_checks |= design->has_checks;
         tally.fails_check |= design->fails_check;
         tally.crosses |= design->crossed != NULL;
@@ -369,6 +381,12 @@ struct goal {
 static struct goal goal_of(const struct deciding *of, const struct tally *tally)
 {
     const bool is_recovery_test = of->question->metrics->source == QUESTION_RECOVERY;
+    if (of->question->objective != NULL) {
+        const bool has_others = tally->has_target || tally->crosses || tally->fails_check;
+        return (struct goal){"meet",
+                             names_join_words(of->arena, of->question->objective,
+                                              has_others ? "and all other requirements" : "")};
+    }
     if (tally->thresholds == 0) {
         return is_recovery_test
                    ? (struct goal){"recover", arena_printf(of->arena, "from the %s",
@@ -391,11 +409,12 @@ static const char *fewest_text(const struct deciding *of, struct goal goal, stru
     answer_state(of->answering, (struct question_statement){.kind = STATEMENT_FEWEST,
                                                             .metric = of->question->metrics,
                                                             .point = design->point});
+    of->answering->fewest = &of->question->metrics->figures[design->point];
     const char *name = name_of(of, design);
     const bool is_one = strtoul(name, NULL, 10) == 1;
-    return arena_printf(of->arena, "%s %s the fewest %sthat %s%s%s %s", name, is_one ? "is" : "are",
-                        range.first == 0 && !is_one ? "tested " : "",
-                        is_certain ? "" : "certainly ", goal.verb, is_one ? "s" : "", goal.object);
+    return arena_printf(of->arena, "of the tested counts, %s %s the fewest that %s%s%s %s", name,
+                        is_one ? "is" : "are", is_certain ? "" : "certainly ", goal.verb,
+                        is_one ? "s" : "", goal.object);
 }
 
 /* Names the designs that meet the goal. */
@@ -417,11 +436,11 @@ static const char *decision_text(const struct deciding *of, const struct tally *
                                          : answer_settings(of->answering, tally->is_meeting));
 }
 
-/* A scenario with captions, or with thresholds for single configurations, compares figures. */
-static bool compares_figures(const struct answering *answering)
+bool answer_compares_figures(const struct answering *answering)
 {
     const struct run_spec *spec = answering->asked->cells[0].spec;
-    bool compares = answering->answer.data->metrics->has_caption;
+    const struct question_metric *first = answering->answer.data->metrics;
+    bool compares = first != NULL && first->has_caption;
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         compares |= !is_common(&spec->thresholds[i]) ||
                     !question_is_shared(answering->asked, &spec->thresholds[i]);
@@ -447,37 +466,26 @@ bool answer_decision(struct answering *answering)
     /* In a small sweep without a range, the sentences of a failed check name those that pass. */
     const bool is_large = question_point_count(question) > FEW_DESIGNS;
     const bool has_choice = tally.results[MEETS] > 0 && (is_large || ranges_text(&of) != NULL);
-    const bool is_worth = tally.crosses       ? true
-                          : tally.fails_check ? has_choice
-                                              : tally.thresholds > 0 && tally.results[MEETS] > 0 &&
-                                                    !compares_figures(answering);
-    if (!is_worth) {
+    const bool is_worth = tally.crosses || question->objective != NULL ||
+                          (tally.fails_check ? has_choice
+                                             : tally.thresholds > 0 && tally.results[MEETS] > 0 &&
+                                                   !answer_compares_figures(answering));
+    if (!is_worth || (question->is_curve && !tally.has_target && question->objective == NULL)) {
         return false;
     }
     const char *text = decision_text(&of, &tally);
     answering->answer.decision = answer_capitalized(of.arena, text);
     answering->answer.data->is_meeting = tally.is_meeting;
     answering->named = tally.is_meeting;
-    if (tally.fails_check) {
-        answering->lead =
-            arena_printf(of.arena, tally.results[MEETS] > 0 ? "%s, but " : "%s: ", text);
+    answering->has_edges = tally.crosses && !tally.fails_check && !is_count(&of);
+    const char *edges = tally.crosses && !tally.fails_check ? edges_text(&of) : NULL;
+    if (answering->has_edges) {
+        answer_head(answering, "%s%s %s", text, tally.results[MEETS] > 0 ? ", but" : ":", edges);
         return true;
     }
-    if (is_count(&of) && tally.results[MEETS] > 0) {
-        const struct question_statement statement = {
-            .kind = STATEMENT_VALUE,
-            .metric = question->metrics,
-            .point = design_at(&of, 0, range_of(&of, 0).first)->point};
-        answer_say(answering, "%s (%s: %s)", text, question->metrics->title,
-                   answer_state(answering, statement));
-        if (tally.crosses) {
-            answer_say(answering, "%s", edges_text(&of));
-        }
-    } else if (tally.crosses) {
-        answer_say(answering, "%s%s %s", text, tally.results[MEETS] > 0 ? ", but" : ":",
-                   edges_text(&of));
-    } else {
-        answer_say(answering, "%s", text);
+    answer_head(answering, "%s", text);
+    if (edges != NULL) {
+        answer_say(answering, "%s", edges);
     }
     return true;
 }

@@ -8,7 +8,7 @@
 #include <math.h>
 #include <string.h>
 
-static const char *with_size(struct answering *answering, const struct outcome_downtime *row)
+const char *answer_with_estimate(struct answering *answering, const struct outcome_downtime *row)
 {
     const struct question *question = answering->answer.data;
     return question_point_count(question) == 1
@@ -25,7 +25,7 @@ static void say_partial(struct answering *answering, const struct outcome_downti
     const char *high = downtime_brief(arena, row->failed.high);
     const bool has_range = !downtime_is_lower_bound(row) && strcmp(low, high) != 0;
     answer_say(answering, "%sthe failed requests (%s) amount to %s per year%s: %s",
-               with_size(answering, row),
+               answer_with_estimate(answering, row),
                error_budget_percent(arena, row->failed.value / downtime_s_per_year(1)),
                downtime_words(arena, row->failed.value),
                has_range
@@ -34,12 +34,17 @@ static void say_partial(struct answering *answering, const struct outcome_downti
                row->partial);
 }
 
+/* A met objective needs no advice, and only a decision recommends a replica count. */
 static void say_change(struct answering *answering, const struct outcome_downtime *row)
 {
     struct arena *arena = answering->arena;
-    const struct spec_objective *objective =
-        &answering->asked->cells[row->cell].spec->fleet.objective;
-    const char *size = with_size(answering, row);
+    const struct run_spec *spec = answering->asked->cells[row->cell].spec;
+    const struct spec_objective *objective = &spec->fleet.objective;
+    const struct question_figure *first = answering->answer.data->metrics->figures;
+    const bool is_met =
+        answering->fewest != NULL ||
+        (objective->is_stated && first->estimate == row && !first->is_failed && !first->is_open);
+    const char *size = answer_with_estimate(answering, row);
     const struct saving *best = row->savings;
     const bool has_objective = objective->is_stated && !isnan(row->miss_chance);
     if (has_objective) {
@@ -51,7 +56,8 @@ static void say_change(struct answering *answering, const struct outcome_downtim
         answer_say(answering,
                    "A program of '%s' exits and stays down, so give it a restart policy (%s)",
                    best->group, best->setting);
-    } else if (row->saving_count > 0 && downtime_s_per_year(best->value) >= 1) {
+    } else if (row->saving_count > 0 && downtime_s_per_year(best->value) >= 1 && !is_met &&
+               (best->kind != SAVING_REPLICAS || strcmp(best->group, spec->groups[0].name) != 0)) {
         /* A setting whose value is a YAML mapping stands only in the table of changes. */
         const bool is_plain = *best->setting != '\0' && strchr(best->setting, '{') == NULL;
         answer_say(answering, "%sthe best change%s is %s%s, which saves %s of downtime",
@@ -84,34 +90,25 @@ static void say_omissions(struct answering *answering, const struct run_spec *sp
     }
 }
 
-/* The curve already shows what replicas save, so the advice is for the smallest redundant size at
- * which another change saves more. Of several variants, none stands for the others. */
-void answer_error_budget(struct answering *answering, const struct outcome_downtime *last)
+void answer_error_budget(struct answering *answering, const struct outcome_downtime *focus)
 {
     const struct question *question = answering->answer.data;
-    const struct run_spec *spec = answering->asked->cells[last->cell].spec;
-    const struct outcome_downtime *chosen = last;
+    const struct run_spec *spec = answering->asked->cells[focus->cell].spec;
     const struct outcome_downtime *partial = NULL;
     for (uint32_t i = question_point_count(question); i-- > 0;) {
         const struct outcome_downtime *row = question->metrics->figures[i].estimate;
-        if (row == NULL) {
-            continue;
+        if (row != NULL && *row->partial != '\0' &&
+            (partial == NULL || row->estimate.unavailability < 0.5)) {
+            partial = row;
         }
-        const bool wants_other =
-            row->saving_count > 0 && (row->savings->kind != SAVING_REPLICAS ||
-                                      strcmp(row->savings->group, spec->groups[0].name) != 0);
-        const bool is_mostly_up = row->estimate.unavailability < 0.5;
-        chosen = question->is_curve && question->unit != NULL && wants_other && row->replicas > 1
-                     ? row
-                     : chosen;
-        partial = *row->partial != '\0' && (partial == NULL || is_mostly_up) ? row : partial;
     }
     if (partial != NULL) {
         say_partial(answering, partial);
     }
+    /* Of several variants, none stands for the others. */
     if (question->variant_count == 1 &&
-        (chosen->seconds.value >= 1 || spec->fleet.objective.is_stated)) {
-        say_change(answering, chosen);
+        (focus->seconds.value >= 1 || spec->fleet.objective.is_stated)) {
+        say_change(answering, focus);
     }
     say_omissions(answering, spec);
 }

@@ -77,8 +77,8 @@ static const union table_value *say_multipliers(struct answering *answering,
     return first;
 }
 
-/* Among the hops without counted requests. Returns false if no such hop has many more bytes. */
-static bool say_byte_growth(struct answering *answering, const struct hops *hops, const char *with)
+/* Among the hops without counted requests. */
+static void say_byte_growth(struct answering *answering, const struct hops *hops, const char *with)
 {
     struct hops uncounted = {.count = 0};
     for (uint32_t i = 0; i < hops->count; i++) {
@@ -89,7 +89,7 @@ static bool say_byte_growth(struct answering *answering, const struct hops *hops
     const union table_value *sender = highest(&uncounted, FEEDBACK_COLUMN_SENT_GROWTH);
     const union table_value *receiver = highest(&uncounted, FEEDBACK_COLUMN_RECEIVED_GROWTH);
     if (sender == NULL || receiver == NULL) {
-        return false;
+        return;
     }
     const double sent = sender[FEEDBACK_COLUMN_SENT_GROWTH].number;
     const double growth = fmax(sent, receiver[FEEDBACK_COLUMN_RECEIVED_GROWTH].number);
@@ -103,24 +103,6 @@ static bool say_byte_growth(struct answering *answering, const struct hops *hops
             growth,
             is_sent ? sender[FEEDBACK_COLUMN_CALLEE].text : receiver[FEEDBACK_COLUMN_CALLER].text);
     }
-    return growth >= GROWTH_MIN;
-}
-
-/* Says that no hop multiplied the load only if every hop could be compared. */
-static void say_no_multiplier(struct answering *answering, const struct hops *hops,
-                              const char *with)
-{
-    bool is_compared = true;
-    for (uint32_t i = 0; i < hops->count; i++) {
-        const union table_value *row = hops->rows[i];
-        is_compared &= row[FEEDBACK_COLUMN_RATE_AFTER].number == 0 ||
-                       (row[FEEDBACK_COLUMN_RATIO_BEFORE].number > 0 &&
-                        !isnan(row[FEEDBACK_COLUMN_RATIO_AFTER].number));
-    }
-    answer_say(answering,
-               is_compared ? "%sno hop multiplied the load"
-                           : "%sthe measurements do not show whether a hop multiplied the load",
-               with);
 }
 
 static void say_saturated(struct answering *answering, const struct hops *hops)
@@ -192,8 +174,8 @@ void answer_feedback(struct answering *answering, uint32_t cell)
     const char *with = answer_with(answering, cell);
     const union table_value *multiplier = say_multipliers(answering, &hops, with);
     const bool has_other_loop = multiplier == NULL && answering->figures->cells[cell].has_loop;
-    if (multiplier == NULL && !has_other_loop && !say_byte_growth(answering, &hops, with)) {
-        say_no_multiplier(answering, &hops, with);
+    if (multiplier == NULL && !has_other_loop) {
+        say_byte_growth(answering, &hops, with);
     }
     if (!has_other_loop) {
         say_uncounted(answering, &hops);

@@ -1,174 +1,119 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * States the best and the worst figure of a metric, whatever it measures. The table has the others.
- * Each figure in a sentence is recorded as a statement. */
+ * The headline of a campaign that compares figures gives the values of a metric. They follow the
+ * axis of a curve, and otherwise rise. Of too many, it takes evenly spaced ones and both ends.
+ *
+ * Example: "The downtime per year is 88 h with 1 replica, 2.6 h with 3 and 5.2 min with 5". */
 #include "analysis/answer/answering.h"
 #include "analysis/answer/question_build.h"
-#include "analysis/figures/downtime.h"
 #include "analysis/figures/setting_names.h"
-#include "sim/base/base.h"
 #include "sim/spec/threshold.h"
 
 #include <math.h>
 #include <string.h>
 
-#define METRICS_SAID        2
-#define METRICS_SAID_SINGLE 5   /* without a sweep, no table has them */
-#define NAMES_SAID          4   /* of the configurations that share a figure, however long */
-#define NAMES_LENGTH_SAID   60  /* of more than those */
-#define FACTOR_SAID         1.5 /* a smaller ratio shows best in the figures themselves */
-#define FACTOR_MAX          1e4
-#define NEGLIGIBLE_S        1e-3 /* of downtime per year */
+#define METRICS_SAID_SINGLE 5 /* without a sweep, no table has them */
+#define VALUES_MAX          12
+#define RANKED_MAX          6 /* of more estimates, one setting varies at a time */
+#define LENGTH_MAX          220
 
-const char *answer_state(struct answering *answering, struct question_statement statement)
-{
-    const struct question_figure *figure = &statement.metric->figures[statement.point];
-    struct question_statement **link = &answering->answer.data->statements;
-    ASSERT(figure->text != NULL);
-    while (*link != NULL) {
-        link = &(*link)->next;
-    }
-    *link = arena_memdup(answering->arena, &statement, sizeof(statement));
-    const struct outcome_downtime *row = figure->estimate;
-    const bool is_negligible = row != NULL && !row->is_loss && !downtime_is_lower_bound(row) &&
-                               row->seconds.high < NEGLIGIBLE_S;
-    return is_negligible ? "under 1 ms" : figure->text;
-}
-
-const char *answer_positions(struct answering *answering, const uint32_t *points, uint32_t count)
-{
-    const struct question *question = answering->answer.data;
-    const char **names = arena_alloc_array(answering->arena, count, sizeof(*names));
-    for (uint32_t i = 0; i < count; i++) {
-        names[i] = question->positions[points[i] % question->position_count];
-        if (question->unit != NULL && i + 1 < count) {
-            names[i] = arena_strndup(answering->arena, names[i], strcspn(names[i], " "));
-        }
-    }
-    return answer_list(answering, names, count);
-}
-
-/* The extremes of a metric among the points `first`, `first + stride`, ... */
-struct extremes {
+/* Some points of a metric, in the order in which they are said. */
+struct series {
     const struct question_metric *metric;
-    uint32_t count; /* of figures */
-    uint32_t least;
-    uint32_t most;
-    bool is_of_all; /* points */
+    const char *const *names; /* by variant; NULL: the points have their own names */
+    bool is_axis;             /* the points are the positions of one variant */
+    uint32_t *points;
+    uint32_t count;
 };
 
-static struct extremes extremes_of(const struct question *question,
-                                   const struct question_metric *metric, uint32_t first,
-                                   uint32_t stride)
+/* A figure that several configurations of a ranking have is said once. */
+static void add_point(struct answering *answering, struct series *series, uint32_t point)
 {
-    const struct question_figure *figures = metric->figures;
-    struct extremes found = {.metric = metric, .is_of_all = stride == 1};
-    for (uint32_t i = first; i < question_point_count(question); i += stride) {
-        if (figures[i].text != NULL) {
-            const bool is_first = found.count++ == 0 || isnan(figures[found.least].value);
-            found.least =
-                is_first || figures[i].value < figures[found.least].value ? i : found.least;
-            found.most = is_first || figures[i].value > figures[found.most].value ? i : found.most;
-        }
+    const struct question_figure *figures = series->metric->figures;
+    const bool is_shared = !series->is_axis && series->metric->source != QUESTION_ESTIMATE;
+    bool is_new = figures[point].text != NULL;
+    for (uint32_t i = 0; i < series->count && is_new && is_shared; i++) {
+        is_new = strcmp(figures[series->points[i]].text, figures[point].text) != 0;
     }
-    return found;
+    if (series->points == NULL) {
+        series->points = arena_alloc_array(
+            answering->arena, question_point_count(answering->answer.data), sizeof(uint32_t));
+    }
+    if (is_new) {
+        uint32_t at = series->count++;
+        for (; at > 0 && !series->is_axis &&
+               figures[series->points[at - 1]].value > figures[point].value;
+             at--) {
+            series->points[at] = series->points[at - 1];
+        }
+        series->points[at] = point;
+    }
 }
 
-static bool is_flat(const struct extremes *found)
-{
-    const struct question_figure *figures = found->metric->figures;
-    return strcmp(figures[found->least].text, figures[found->most].text) == 0;
-}
-
-/* "with way=direct". In a campaign of runs, it names every configuration that has this figure. */
-static const char *holders_of(struct answering *answering, const struct question_metric *metric,
+/* "with way=direct" */
+static const char *holders_of(struct answering *answering, const struct series *series,
                               uint32_t point)
 {
-    if (metric->source == QUESTION_ESTIMATE) {
-        return names_join_words(
-            answering->arena, "with",
-            question_point_name(answering->answer.data, point, answering->arena));
+    const struct question *question = answering->answer.data;
+    const struct question_figure *figures = series->metric->figures;
+    struct arena *arena = answering->arena;
+    const char *position = question->positions[point % question->position_count];
+    if (series->is_axis && question->unit != NULL && point != series->points[0]) {
+        return arena_printf(arena, "with %.*s", (int)strcspn(position, " "), position);
     }
-    bool *is_member = arena_alloc_array(answering->arena, answering->outcome->cell_count, 1);
-    const uint32_t all = answering->outcome->cell_count;
-    const char *own = metric->figures[point].text;
-    uint32_t count = 0;
-    ASSERT(own != NULL);
-    for (uint32_t i = 0; i < all; i++) {
-        const char *text = metric->figures[i].text;
-        is_member[i] = text != NULL && strcmp(text, own) == 0;
-        count += is_member[i];
+    if (series->is_axis || series->metric->source == QUESTION_ESTIMATE) {
+        return names_join_words(arena, "with",
+                                series->is_axis ? position
+                                : series->names != NULL
+                                    ? series->names[point / question->position_count]
+                                    : question_point_name(question, point, arena));
     }
-    const char *names = answer_settings(answering, is_member);
-    return count > NAMES_SAID && strlen(names) > NAMES_LENGTH_SAID
-               ? arena_printf(answering->arena, "in %u of %u configurations", count, all)
-               : names;
-}
-
-static const char *state_extreme(struct answering *answering, const struct extremes *found,
-                                 enum statement_kind kind)
-{
-    const uint32_t point = kind == STATEMENT_LEAST ? found->least : found->most;
-    const struct question_statement statement = {
-        .kind = found->is_of_all ? kind : STATEMENT_VALUE, .metric = found->metric, .point = point};
-    const char *value = answer_state(answering, statement);
-    const char *holders = holders_of(answering, found->metric, point);
-    return found->count <= 2 || is_flat(found)
-               ? names_join_words(answering->arena, value, holders)
-               : arena_printf(answering->arena, "%s %s (%s)",
-                              kind == STATEMENT_LEAST ? "lowest" : "highest", holders, value);
-}
-
-/* False if the figure is rough or only a bound. */
-static bool is_precise(const struct question_figure *figure)
-{
-    return strspn(figure->text, "0123456789") > 0 && figure->value > 0;
-}
-
-/* ", which is 6.1 times as high" for two figures that clearly differ; else "". */
-static const char *factor_of(struct answering *answering, const struct extremes *found)
-{
-    const struct question_figure *more = &found->metric->figures[found->most];
-    const struct question_figure *less = &found->metric->figures[found->least];
-    const double factor = more->value / less->value;
-    if (found->count != 2 || found->metric->is_share || !is_precise(more) || !is_precise(less) ||
-        factor < FACTOR_SAID || factor >= FACTOR_MAX ||
-        (more->estimate != NULL &&
-         !(downtime_difference(more->estimate, less->estimate).low > 0))) {
-        return "";
+    ASSERT(figures[point].text != NULL);
+    bool *is_member = arena_alloc_array(arena, answering->outcome->cell_count, sizeof(bool));
+    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
+        is_member[i] = figures[i].text != NULL && strcmp(figures[i].text, figures[point].text) == 0;
     }
-    const char *text = arena_printf(answering->arena, factor < 9.95 ? "%.1f" : "%.0f", factor);
-    answer_state(answering, (struct question_statement){.kind = STATEMENT_FACTOR,
-                                                        .metric = found->metric,
-                                                        .point = found->most,
-                                                        .other = found->least,
-                                                        .name = text});
-    return arena_printf(answering->arena, ", which is %s times as high", text);
+    answering->named = NULL;
+    return answer_settings(answering, is_member);
 }
 
-static void say_extremes(struct answering *answering, const struct extremes *found)
+static void say_series(struct answering *answering, const char *before, const struct series *series)
 {
-    const struct question_metric *metric = found->metric;
-    const char *verb = metric->source == QUESTION_ESTIMATE ? "is" : "was";
-    if (question_point_count(answering->answer.data) == 1 || is_flat(found)) {
-        answer_say(answering, "the %s %s %s", metric->title, verb,
-                   state_extreme(answering, found, STATEMENT_LEAST));
-        return;
+    struct question *question = answering->answer.data;
+    struct question_statement **end = &question->statements;
+    while (*end != NULL) {
+        end = &(*end)->next;
     }
-    const char *least = state_extreme(answering, found, STATEMENT_LEAST);
-    const char *most = state_extreme(answering, found, STATEMENT_MOST);
-    answer_say(answering, "the %s %s %s, and %s%s", metric->title, verb, least, most,
-               factor_of(answering, found));
+    const char *items[VALUES_MAX];
+    const char *list = NULL;
+    for (uint32_t count = series->count < VALUES_MAX ? series->count : VALUES_MAX;
+         list == NULL || (strlen(list) > LENGTH_MAX && count >= 2); count--) {
+        *end = NULL;
+        for (uint32_t i = 0; i < count; i++) {
+            const uint32_t point =
+                series->points[count == 1
+                                   ? 0
+                                   : ((i * (series->count - 1)) + ((count - 1) / 2)) / (count - 1)];
+            const char *value = answer_state(
+                answering, (struct question_statement){
+                               .kind = STATEMENT_VALUE, .metric = series->metric, .point = point});
+            items[i] =
+                names_join_words(answering->arena, value, holders_of(answering, series, point));
+        }
+        list = answer_list(answering, items, count);
+    }
+    answer_head(answering, "%sthe %s %s %s", before, series->metric->title,
+                series->metric->source == QUESTION_ESTIMATE ? "is" : "was", list);
 }
 
-/* The position at which the variants of an estimate are compared: that of the first threshold with
- * a replica count, or else the middle one. */
+/* The position at which several curves are compared: the first count above the lowest that a
+ * threshold names, or else the middle one. */
 static uint32_t focus_of(const struct answering *answering, const struct question_metric *metric)
 {
     const struct question *question = answering->answer.data;
     const struct run_spec *spec = answering->asked->cells[0].spec;
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        for (uint32_t position = 0; position < question->position_count; position++) {
+        for (uint32_t position = 1; position < question->position_count; position++) {
             const struct outcome_downtime *row = metric->figures[position].estimate;
             if (row != NULL && row->replicas == spec->thresholds[i].estimate.machines) {
                 return position;
@@ -178,64 +123,85 @@ static uint32_t focus_of(const struct answering *answering, const struct questio
     return (question->position_count - 1) - (question->position_count / 2);
 }
 
+/* Compares the curves at one count, for the service with the most downtime if it has several.
+ * Returns the variant of the lowest of them. */
+static uint32_t say_across(struct answering *answering, const struct question_metric *metric)
+{
+    const struct question *question = answering->answer.data;
+    const uint32_t positions = question->position_count;
+    const uint32_t focus = focus_of(answering, metric);
+    struct series all = {.metric = metric, .names = question->variants};
+    struct series one = {.metric = metric, .names = question->settings};
+    for (uint32_t i = 0; i < question->variant_count; i++) {
+        add_point(answering, &all, (i * positions) + focus);
+    }
+    const char *service =
+        all.count > 0 ? metric->figures[all.points[all.count - 1]].estimate->service : "";
+    for (uint32_t i = 0; i < all.count; i++) {
+        if (strcmp(metric->figures[all.points[i]].estimate->service, service) == 0) {
+            add_point(answering, &one, all.points[i]);
+        }
+    }
+    const bool has_service = one.count > 1 && one.count < all.count;
+    if (all.count > 1) {
+        say_series(answering,
+                   arena_printf(answering->arena,
+                                has_service ? "with %s and the service '%s', " : "with %s, ",
+                                question->positions[focus], service),
+                   has_service ? &one : &all);
+    }
+    return one.count > 0 ? one.points[0] / positions : 0;
+}
+
 void answer_metric(struct answering *answering, const struct question_metric *metric)
 {
     const struct question *question = answering->answer.data;
-    const struct extremes all = extremes_of(question, metric, 0, 1);
-    say_extremes(answering, &all);
-    /* The replica count decides the extremes of several curves, which hides how they differ. */
-    if (question->is_curve && question->variant_count > 1 &&
-        all.least % question->position_count != all.most % question->position_count) {
-        const struct extremes across =
-            extremes_of(question, metric, focus_of(answering, metric), question->position_count);
-        if (across.count > 1 && !is_flat(&across)) {
-            answering->lead = "for an equal replica count, ";
-            say_extremes(answering, &across);
-        }
+    const bool has_curves = metric->source == QUESTION_ESTIMATE && question->variant_count > 1 &&
+                            (question->is_curve || question_point_count(question) > RANKED_MAX);
+    const uint32_t variant = has_curves ? say_across(answering, metric) : 0;
+    struct series series = {.metric = metric,
+                            .is_axis = has_curves || question->is_curve ||
+                                       (question->variant_count == 1 && question->order != NULL &&
+                                        !question_is_flat(question, metric))};
+    for (uint32_t i = 0;
+         i < (series.is_axis ? question->position_count : question_point_count(question)); i++) {
+        const uint32_t position =
+            series.is_axis && question->order != NULL ? question->order[i] : i;
+        add_point(answering, &series, (variant * question->position_count) + position);
     }
-}
-
-/* Without a sweep, one sentence has all metrics. */
-static void say_single(struct answering *answering)
-{
-    const char *clauses[METRICS_SAID_SINGLE];
-    uint32_t count = 0;
-    for (const struct question_metric *metric = answering->answer.data->metrics;
-         metric != NULL && count < METRICS_SAID_SINGLE; metric = metric->next) {
-        if (metric->source == QUESTION_MEASURED) {
-            const struct question_statement statement = {.kind = STATEMENT_VALUE, .metric = metric};
-            clauses[count++] = arena_printf(answering->arena, "the %s was %s", metric->title,
-                                            answer_state(answering, statement));
-        }
-    }
-    const char *faults = answer_faults(answering);
-    /* The sentence on the checks names the runs and the faults. */
-    const bool checks_follow = count > 0 && answering->answer.data->metrics->has_caption &&
-                               answering->outcome->check_count > 0;
-    if (count > 0 && (answering->text.length > 0 || checks_follow)) {
-        answer_say(answering, "%s", answer_list(answering, clauses, count));
-    } else if (count > 0) {
-        answer_say(answering, "%s in %s%s%s", answer_list(answering, clauses, count),
-                   answer_runs(answering, answering->outcome->runs),
-                   *faults != '\0' ? " with " : "", faults);
+    if (series.count > 0) {
+        say_series(answering,
+                   has_curves
+                       ? arena_printf(answering->arena, "for %s, ", question->variants[variant])
+                       : "",
+                   &series);
     }
 }
 
 void answer_measurements(struct answering *answering)
 {
-    if (answering->outcome->cell_count == 1) {
-        say_single(answering);
-        return;
-    }
+    const struct question *question = answering->answer.data;
+    const char *clauses[METRICS_SAID_SINGLE];
+    uint32_t count = 0;
     uint32_t said = 0;
-    for (const struct question_metric *metric = answering->answer.data->metrics;
-         metric != NULL && said < METRICS_SAID; metric = metric->next) {
-        const struct extremes found = extremes_of(answering->answer.data, metric, 0, 1);
-        /* A metric that no setting changes is news only if the answer has nothing else. */
-        if (metric->source == QUESTION_MEASURED && found.count > 0 &&
-            (answering->text.length == 0 || metric->has_caption || !is_flat(&found))) {
-            say_extremes(answering, &found);
+    for (const struct question_metric *metric = question->metrics;
+         metric != NULL && count < METRICS_SAID_SINGLE; metric = metric->next) {
+        if (metric->source != QUESTION_MEASURED) {
+            continue;
+        }
+        if (answering->outcome->cell_count == 1) {
+            const struct question_statement statement = {.kind = STATEMENT_VALUE, .metric = metric};
+            clauses[count++] = arena_printf(answering->arena, "the %s was %s", metric->title,
+                                            answer_state(answering, statement));
+        } else if (metric->has_caption ? said < 2
+                                       : said == 0 && (answering->headline_count == 0 ||
+                                                       answering->answer.decision != NULL ||
+                                                       !question_is_flat(question, metric))) {
+            answer_metric(answering, metric);
             said++;
         }
+    }
+    if (count > 0) {
+        answer_head(answering, "%s", answer_list(answering, clauses, count));
     }
 }

@@ -116,8 +116,8 @@ static void cite_failures(struct answering *answering, bool has_said_services)
         } else if (!has_others) {
             has_others = true;
             answer_cite(answering, OUTCOME_ASKS_CORRECTNESS, claim);
-            answer_say(answering, "%s%s", with_failed_cells(answering, claim),
-                       answer_failed_phrase(answering, claim->name));
+            answer_head(answering, "%s%s", with_failed_cells(answering, claim),
+                        answer_failed_phrase(answering, claim->name));
         }
     }
 }
@@ -133,12 +133,12 @@ static void say_dropped_requests(struct answering *answering, const struct outag
         }
     }
     if (worst != NULL) {
-        answer_say(answering, "requests were dropped in %s%s",
-                   list_cases(answering, review, has_dropped_requests),
-                   worst->away_failed > 0
-                       ? arena_printf(answering->arena, " (at worst, %s)",
-                                      outage_away_phrase(answering->arena, worst))
-                       : "");
+        answer_head(answering, "requests were dropped in %s%s",
+                    list_cases(answering, review, has_dropped_requests),
+                    worst->away_failed > 0
+                        ? arena_printf(answering->arena, " (at worst, %s)",
+                                       outage_away_phrase(answering->arena, worst))
+                        : "");
     }
 }
 
@@ -162,7 +162,7 @@ static void say_survival(struct answering *answering, const struct outage_review
     }
     if (slowest != NULL && slowest->worst.recovery == RECOVERY_IN_TIME) {
         const int64_t recovery_ns = slowest->worst.recovery_ns;
-        answer_say(
+        answer_head(
             answering, "requests recovered %s%s after %s%s%s",
             recovery_ns > 0 ? "within " : "immediately",
             recovery_ns > 0 ? outage_seconds(answering->arena, recovery_ns) : "",
@@ -171,7 +171,7 @@ static void say_survival(struct answering *answering, const struct outage_review
                 : arena_printf(answering->arena, "the faults of all %u cases", review->case_count),
             is_kept ? ", and " : "", is_kept ? kept : "");
     } else if (is_kept) {
-        answer_say(answering, "%s", kept);
+        answer_head(answering, "%s", kept);
     }
 }
 
@@ -209,7 +209,7 @@ static void say_single_points(struct answering *answering, const struct outage_r
     }
     if (names.count > 0) {
         const char *subject = names.count == 1 ? "point of failure is" : "points of failure are";
-        answer_say(answering, "the single %s %s", subject, outage_list(answering->arena, &names));
+        answer_head(answering, "the single %s %s", subject, outage_list(answering->arena, &names));
     }
     vec_release(&names);
 }
@@ -241,21 +241,21 @@ bool answer_outages(struct answering *answering)
     const char *failed = list_cases(answering, &review, has_failed_service);
     const char *hidden = list_cases(answering, &review, has_hidden_failure);
     if (lost != NULL) {
-        answer_say(answering, "acknowledged writes were lost in %s", lost);
+        answer_head(answering, "acknowledged writes were lost in %s", lost);
     }
     if (damaged != NULL) {
-        answer_say(answering, "a check of the data failed in %s", damaged);
+        answer_head(answering, "a check of the data failed in %s", damaged);
     }
     if (failed != NULL) {
-        answer_say(answering, "%s exited or did not recover in %s", name_failed_nodes(answering),
-                   failed);
+        answer_head(answering, "%s exited or did not recover in %s", name_failed_nodes(answering),
+                    failed);
     }
     if (stuck != NULL) {
-        answer_say(answering, "requests did not recover in time after %s", stuck);
+        answer_head(answering, "requests did not recover in time after %s", stuck);
     }
     if (hidden != NULL) {
-        answer_say(answering, "the loads recovered, but a node or its traffic did not, after %s",
-                   hidden);
+        answer_head(answering, "the loads recovered, but a node or its traffic did not, after %s",
+                    hidden);
     }
     cite_failures(answering, failed != NULL);
     say_dropped_requests(answering, &review);

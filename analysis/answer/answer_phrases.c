@@ -22,6 +22,15 @@ const char *answer_runs(struct answering *answering, int64_t runs)
     return arena_printf(answering->arena, "%lld %s", (long long)runs, runs == 1 ? "run" : "runs");
 }
 
+const char *answer_count(struct arena *arena, int64_t count)
+{
+    const char *groups = "";
+    for (; count >= 1000; count /= 1000) {
+        groups = arena_printf(arena, ",%03d%s", (int)(count % 1000), groups);
+    }
+    return arena_printf(arena, "%lld%s", (long long)count, groups);
+}
+
 const char *answer_capitalized(struct arena *arena, const char *sentence)
 {
     char *copy = arena_one_line(arena, sentence);
@@ -104,9 +113,4 @@ const char *answer_some_faults(struct answering *answering, uint64_t actions)
         count = FAULTS_NAMED;
     }
     return answer_list(answering, nouns, count);
-}
-
-const char *answer_faults(struct answering *answering)
-{
-    return answer_some_faults(answering, UINT64_MAX);
 }

@@ -8,6 +8,8 @@
 #include "analysis/figures/setting_names.h"
 #include "analysis/metastability/mitigation_text.h"
 #include "analysis/outcome/action_nouns.h"
+#include "analysis/tables/outages.h"
+#include "analysis/tables/utilization.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/spec/check_kind.h"
@@ -116,7 +118,7 @@ static void cite(struct answering *answering, const struct subset *subset)
 }
 
 /* Names the most frequent kind of operation that stayed behind. */
-static bool say_kind(struct answering *answering, const struct subset *subset)
+static void say_kind(struct answering *answering, const struct subset *subset)
 {
     const char *kind = NULL; /* of operation */
     long long runs = 0;
@@ -131,7 +133,6 @@ static bool say_kind(struct answering *answering, const struct subset *subset)
         answer_say(answering, "in %lld of %s, other operations recovered but %s did not", runs,
                    answer_total(answering, subset->runs), kind);
     }
-    return kind != NULL;
 }
 
 /* False: the first cell has nothing of that sort. */
@@ -141,14 +142,37 @@ static bool say_hidden(struct answering *answering, const struct subset *subset,
     if (hidden == RESULT_HIDDEN_NONE || (hidden != RESULT_HIDDEN_HARMLESS) != is_harm) {
         return false;
     }
-    answer_say(answering, "%s%s", answer_with(answering, subset->first),
-               hidden == RESULT_HIDDEN_REPLICA
-                   ? "a replica stayed behind, even while the clients were served"
-               : is_harm
-                   ? "the programs kept repeating extra work, even while the clients were served"
-                   : "the programs kept doing extra work, which less load did not end and which "
-                     "harmed no request");
+    (is_harm ? answer_head : answer_say)(
+        answering, "%s%s", answer_with(answering, subset->first),
+        hidden == RESULT_HIDDEN_REPLICA
+            ? "a replica stayed behind, even while the clients were served"
+        : is_harm ? "the programs kept repeating extra work, even while the clients were served"
+                  : "the programs kept doing extra work, which less load did not end and which "
+                    "harmed no request");
     return true;
+}
+
+/* "" unless one mitigation had the same effect in all runs that did not recover. */
+static const char *mitigation_of(struct answering *answering, const struct subset *subset)
+{
+    const struct outcome_cell *cells = answering->outcome->cells;
+    const enum spec_probe probe = cells[subset->first].arms.probe;
+    bool is_metastable = true;
+    bool is_permanent = probe != SPEC_PROBE_NONE;
+    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
+        const struct outcome_arms *arms = &cells[i].arms;
+        if (subset->is_member[i]) {
+            is_metastable &=
+                arms->probe == probe && arms->verdicts[OUTCOME_METASTABLE] == arms->stuck;
+            is_permanent &=
+                arms->probe == probe && arms->verdicts[OUTCOME_PERMANENT] == arms->stuck;
+        }
+    }
+    const char *words = is_metastable ? "metastable, and ended" : "permanent, and continued";
+    return is_metastable || is_permanent
+               ? arena_printf(answering->arena, ": the failure is %s after %s", words,
+                              mitigation_words_of(probe)->event)
+               : "";
 }
 
 static void say_not_recovered(struct answering *answering, const struct subset *subset)
@@ -166,95 +190,35 @@ static void say_not_recovered(struct answering *answering, const struct subset *
     /* The summary of a diagnosis has no tables of the test, which show the bottleneck. */
     answering->has_collapse |= !answering->asked->cells[subset->first].spec->metastability.is_asked;
     /* A decision has named the system and the trigger. */
-    const bool has_lead = answering->lead != NULL && answering->outcome->measurement_count == 0;
-    answer_say(answering, "%s%s did not %srecover%s%s%s in %lld of %s",
-               answer_with_all(answering, subset->is_member), has_lead ? "it" : "the system",
-               degraded > 0 ? "fully " : "", has_lead ? "" : " from the ",
-               has_lead ? "" : answer_trigger(answering),
-               observed_s >= 1 && isfinite(observed_s)
-                   ? arena_printf(answering->arena, " within %.0f s", floor(observed_s))
-                   : "",
-               (long long)subset->matching, answer_total(answering, subset->runs));
+    const bool has_lead = answering->answer.decision != NULL && outcome->measurement_count == 0;
+    answer_head(answering, "%s%s did not %srecover%s%s%s in %lld of %s%s",
+                answer_with_all(answering, subset->is_member), has_lead ? "it" : "the system",
+                degraded > 0 ? "fully " : "", has_lead ? "" : " from the ",
+                has_lead ? "" : answer_trigger(answering),
+                observed_s >= 1 && isfinite(observed_s)
+                    ? arena_printf(answering->arena, " within %.0f s", floor(observed_s))
+                    : "",
+                (long long)subset->matching, answer_total(answering, subset->runs),
+                mitigation_of(answering, subset));
 }
 
 /* Names the tier with the most attempts per request, if it at least doubles its load. */
-static void say_retries(struct answering *answering, const struct subset *subset)
+static void say_retries(struct answering *answering, uint32_t cell)
 {
     enum { TIER = 0, ATTEMPTS_PER_REQUEST = 3 };
-    const struct outcome *outcome = answering->outcome;
-    const char *tier = NULL;
-    double most = 2;
-    for (uint32_t i = 0; i < outcome->table_count; i++) {
-        const bool is_tiers = strcmp(outcome->tables[i].schema->name, "tiers") == 0;
-        for (const struct table_row *row = outcome->tables[i].first; is_tiers && row != NULL;
-             row = row->next) {
-            if (subset->is_member[row->cell] && row->values[ATTEMPTS_PER_REQUEST].number >= most) {
-                tier = row->values[TIER].text;
-                most = row->values[ATTEMPTS_PER_REQUEST].number;
-            }
+    const union table_value *most = NULL;
+    for (const struct table_row *row = outcome_table_of(answering->outcome, &tiers_table)->first;
+         row != NULL; row = row->next) {
+        if (row->cell == cell && row->values[ATTEMPTS_PER_REQUEST].number >=
+                                     (most != NULL ? most[ATTEMPTS_PER_REQUEST].number : 2)) {
+            most = row->values;
         }
     }
-    if (tier != NULL) {
-        answer_say(answering, "retries multiplied the load (%s: %.1f attempts per request)", tier,
-                   most);
+    if (most != NULL) {
+        answer_say(answering, "%sretries multiplied the load (%s: %.1f attempts per request)",
+                   answer_with(answering, cell), most[TIER].text,
+                   most[ATTEMPTS_PER_REQUEST].number);
     }
-}
-
-/* Records a statement about a cell's recovery. The question of an estimate has no such figure. */
-static void state(struct answering *answering, enum statement_kind kind, uint32_t cell,
-                  const char *name)
-{
-    for (const struct question_metric *metric = answering->answer.data->metrics; metric != NULL;
-         metric = metric->next) {
-        if (metric->source == QUESTION_RECOVERY) {
-            answer_state(answering,
-                         (struct question_statement){
-                             .kind = kind, .metric = metric, .point = cell, .name = name});
-        }
-    }
-}
-
-/* Says nothing unless one mitigation had the same effect in all runs that did not recover. */
-static void say_mitigation(struct answering *answering, const struct subset *subset)
-{
-    const struct outcome_cell *cells = answering->outcome->cells;
-    const enum spec_probe probe = cells[subset->first].arms.probe;
-    bool is_metastable = true;
-    bool is_permanent = probe != SPEC_PROBE_NONE;
-    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
-        const struct outcome_arms *arms = &cells[i].arms;
-        if (subset->is_member[i]) {
-            is_metastable &=
-                arms->probe == probe && arms->verdicts[OUTCOME_METASTABLE] == arms->stuck;
-            is_permanent &=
-                arms->probe == probe && arms->verdicts[OUTCOME_PERMANENT] == arms->stuck;
-        }
-    }
-    if (is_metastable) {
-        state(answering, STATEMENT_MITIGATION, subset->first, mitigation_words_of(probe)->name);
-        answer_say(answering, "the failure is metastable: it ended after %s",
-                   mitigation_words_of(probe)->event);
-    } else if (is_permanent) {
-        answer_say(answering, "the failure is permanent: it continued after %s",
-                   mitigation_words_of(probe)->event);
-    }
-}
-
-/* Earlier sentences have named the cells that did not recover, so a long list adds nothing. */
-static const char *with_recovered(struct answering *answering, const struct subset *subset)
-{
-    const struct outcome *outcome = answering->outcome;
-    uint32_t recovered = 0;
-    uint32_t named = 0;
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        const struct outcome_arms *arms = &outcome->cells[i].arms;
-        recovered += subset->is_member[i];
-        named += runs_with(arms, NOT_RECOVERED) + runs_with(arms, UNSTABLE) > 0;
-    }
-    const bool is_rest = named > 0 && recovered + named == outcome->cell_count;
-    return is_rest && recovered > 2 && recovered >= named
-               ? arena_printf(answering->arena, "in the other %u configurations, ", recovered)
-               : answer_with_all(answering, subset->is_member);
 }
 
 /* A host that drops requests has a smaller backlog to recover from. */
@@ -289,37 +253,33 @@ static void say_recovered(struct answering *answering, const struct subset *subs
     }
     const char *least = question_duration(answering->arena, cells[fastest].arms.recovery_s);
     const char *most = question_duration(answering->arena, cells[slowest].arms.recovery_s);
-    const char *time = least;
-    if (strcmp(least, most) != 0) {
-        time = is_first ? arena_printf(answering->arena, "%s (%s) to %s (%s)", least,
-                                       cells[fastest].name, most, cells[slowest].name)
-                        : arena_printf(answering->arena, "%s to %s", least, most);
-    }
-    state(answering, STATEMENT_RECOVERED_AFTER, fastest, NULL);
-    if (slowest != fastest) {
-        state(answering, STATEMENT_RECOVERED_AFTER, slowest, NULL);
-    }
+    const char *time =
+        strcmp(least, most) == 0 ? least : arena_printf(answering->arena, "%s to %s", least, most);
     answer_about(answering, OUTCOME_ASKS_RECOVERY, slowest, NULL);
-    answer_say(answering, "%s%s in %lld of %s, %s", with_recovered(answering, subset),
-               is_first ? arena_printf(answering->arena, "the system recovered from the %s",
-                                       answer_trigger(answering))
-                        : "it recovered",
-               (long long)subset->matching, answer_total(answering, subset->runs),
-               cells[slowest].arms.recovery_s == 0
-                   ? "at once"
-                   : names_join_words(answering->arena,
-                                      subset->matching > 1 ? "on average after" : "after", time));
+    answer_head(answering, "%s%s in %lld of %s, %s", answer_with_all(answering, subset->is_member),
+                is_first ? arena_printf(answering->arena, "the system recovered from the %s",
+                                        answer_trigger(answering))
+                         : "it recovered",
+                (long long)subset->matching, answer_total(answering, subset->runs),
+                cells[slowest].arms.recovery_s == 0
+                    ? "at once"
+                    : names_join_words(answering->arena,
+                                       subset->matching > 1 ? "on average after" : "after", time));
+    if (is_first && strcmp(least, most) != 0 &&
+        answering->answer.data->metrics->source == QUESTION_RECOVERY) {
+        answer_metric(answering, answering->answer.data->metrics);
+    }
     const struct spec_metastability *asked = &answering->asked->cells[slowest].spec->metastability;
     if (question_recovers_late(answering, slowest)) {
         cite(answering, subset);
-        answer_say(answering, "%s is too late, because the scenario allows %s",
-                   strcmp(least, most) == 0 ? "that" : "the longest of these times",
-                   question_duration(answering->arena, (double)asked->within_ns / 1e9));
+        answer_head(answering, "%s is too late, because the scenario allows %s",
+                    strcmp(least, most) == 0 ? "that" : "the longest of these times",
+                    question_duration(answering->arena, (double)asked->within_ns / 1e9));
     }
 }
 
 /* A load that fades out right after its peak ends any overload. */
-static void say_unchecked_stages(struct answering *answering)
+void answer_unchecked_recovery(struct answering *answering)
 {
     for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
         const struct outcome_cell *cell = &answering->outcome->cells[i];
@@ -341,27 +301,6 @@ static void say_unchecked_stages(struct answering *answering)
     }
 }
 
-void answer_slow_recovery(struct answering *answering)
-{
-    say_unchecked_stages(answering);
-    const struct cell_figures *cells = answering->figures->cells;
-    uint32_t slowest = 0;
-    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
-        slowest = cells[i].slow_recovery_ns_max > cells[slowest].slow_recovery_ns_max ? i : slowest;
-    }
-    const long long runs = cells[slowest].slow_recoveries;
-    if (runs > 0) {
-        answer_say(
-            answering,
-            "%sthe recovery from the %s outlasted %lld of %s, and took %s%s when squall ran "
-            "for longer",
-            answer_with(answering, slowest), answer_trigger(answering), runs,
-            answer_total(answering, answering->outcome->cells[slowest].runs),
-            runs > 1 ? "up to " : "",
-            question_duration(answering->arena, (double)cells[slowest].slow_recovery_ns_max / 1e9));
-    }
-}
-
 bool answer_recovery(struct answering *answering)
 {
     const struct subset stuck = subset_of(answering, NOT_RECOVERED);
@@ -370,20 +309,16 @@ bool answer_recovery(struct answering *answering)
     if (stuck.matching > 0) {
         say_not_recovered(answering, &stuck);
     }
-    if (stuck.matching > 0 && !say_hidden(answering, &stuck, true) &&
-        unstable.matching + recovered.matching == 0 && !say_kind(answering, &stuck)) {
-        say_retries(answering, &stuck);
-    }
-    if (stuck.matching > 0) {
-        say_mitigation(answering, &stuck);
+    if (stuck.matching > 0 && !say_hidden(answering, &stuck, true)) {
+        say_kind(answering, &stuck);
     }
     if (unstable.matching > 0) {
         cite(answering, &unstable);
-        answer_say(answering,
-                   "%sthe system could not serve its load in %lld of %s, even without "
-                   "the %s",
-                   answer_with_all(answering, unstable.is_member), (long long)unstable.matching,
-                   answer_total(answering, unstable.runs), answer_trigger(answering));
+        answer_head(answering,
+                    "%sthe system could not serve its load in %lld of %s, even without "
+                    "the %s",
+                    answer_with_all(answering, unstable.is_member), (long long)unstable.matching,
+                    answer_total(answering, unstable.runs), answer_trigger(answering));
     }
     const bool is_first = stuck.matching + unstable.matching == 0;
     if (recovered.matching > 0 && (is_first || answering->answer.decision == NULL)) {
@@ -394,41 +329,11 @@ bool answer_recovery(struct answering *answering)
         say_hidden(answering, &recovered, false);
     }
     if (stuck.matching > 0) {
-        answer_feedback(answering, stuck.first);
+        const uint32_t cited = answering->answer.cell;
+        const uint32_t cell =
+            cited != OUTCOME_WHOLE && stuck.is_member[cited] ? cited : stuck.first;
+        say_retries(answering, cell);
+        answer_feedback(answering, cell);
     }
     return stuck.matching + unstable.matching + recovered.matching > 0;
-}
-
-void answer_unrecovered(struct answering *answering, const struct outcome_claim *claim)
-{
-    if (claim->kind != OUTCOME_THRESHOLD || claim->status != EXIT_THRESHOLD ||
-        claim->cell == OUTCOME_WHOLE) {
-        return;
-    }
-    const struct outcome *outcome = answering->outcome;
-    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
-    struct outcome_cell sum = {0};
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        const struct outcome_cell *cell = &outcome->cells[i];
-        const int64_t unrecovered = answering->figures->cells[i].unrecovered;
-        is_member[i] = unrecovered > 0 && !standing_is_withdrawn(cell->standing);
-        if (is_member[i]) {
-            sum.fail += unrecovered;
-            sum.runs += cell->runs;
-            sum.offered += cell->offered;
-            sum.attempts += cell->attempts;
-        }
-    }
-    if (sum.fail == 0) {
-        return;
-    }
-    const char *faults = answer_faults(answering);
-    answering->has_collapse |= is_member[claim->cell];
-    answer_say(answering, "%sthe system did not recover from the %s in %lld of %s",
-               answer_with_all(answering, is_member), *faults != '\0' ? faults : "faults",
-               (long long)sum.fail, answer_total(answering, sum.runs));
-    if (4 * sum.attempts > 5 * sum.offered) {
-        answer_say(answering, "clients made %.1f attempts per request",
-                   (double)sum.attempts / (double)sum.offered);
-    }
 }

@@ -4,15 +4,6 @@
 #include "analysis/answer/answering.h"
 #include "analysis/figures/downtime.h"
 
-static const char *with(struct answering *answering, uint32_t point)
-{
-    const struct question *question = answering->answer.data;
-    return question_point_count(question) > 1
-               ? arena_printf(answering->arena, "with %s, ",
-                              question_point_name(question, point, answering->arena))
-               : "";
-}
-
 /* A store may sync each write at a low rate, and only every second at a high one. */
 static const char *at_write_rate(struct arena *arena, const struct outcome_downtime *row)
 {
@@ -20,50 +11,51 @@ static const char *at_write_rate(struct arena *arena, const struct outcome_downt
     return rate > 0 ? arena_printf(arena, " at %.*f writes per second", rate < 9.95, rate) : "";
 }
 
-static void say_loss(struct answering *answering, uint32_t point,
-                     const struct outcome_downtime *row)
+static void say_loss(struct answering *answering, const struct outcome_downtime *row)
 {
     const struct data_loss *loss = &row->lost_data;
     struct arena *arena = answering->arena;
     const double years = 1 / loss->per_year;
-    answer_say(answering, "%sacknowledged writes are lost %s %s%s, mostly through %s%s",
-               with(answering, point), loss->is_too_low ? "at least" : "about",
-               years <= 1 ? arena_printf(arena, "%.*f times per year", years > 0.1, loss->per_year)
-               : years < 1e6 ? arena_printf(arena, "once in %.*f years", years < 10, years)
-                             : "once in over a million years",
-               at_write_rate(arena, row), loss->cause,
-               loss->is_calculated ? ", whose rate is calculated" : "");
+    answer_head(answering, "%sacknowledged writes are lost %s %s%s, mostly through %s%s",
+                answer_with_estimate(answering, row), loss->is_too_low ? "at least" : "about",
+                years <= 1 ? arena_printf(arena, "%.*f times per year", years > 0.1, loss->per_year)
+                : years < 1e6 ? arena_printf(arena, "once in %.*f years", years < 10, years)
+                              : "once in over a million years",
+                at_write_rate(arena, row), loss->cause,
+                loss->is_calculated ? ", whose rate is calculated" : "");
     if (loss->single_episodes > 0 && !loss->is_too_low) {
         answer_say(answering, "none of %llu single failures lost a write, which only rules out %s",
                    (unsigned long long)loss->single_episodes, downtime_loss_bound(arena, loss));
     }
 }
 
-static void say_no_loss(struct answering *answering, uint32_t point,
-                        const struct outcome_downtime *row)
+static void say_no_loss(struct answering *answering, const struct outcome_downtime *row)
 {
     const struct data_loss *loss = &row->lost_data;
     struct arena *arena = answering->arena;
     if (loss->is_too_low) {
         answer_say(answering,
                    "%ssome failures may lose writes, but the episodes did not show how often",
-                   with(answering, point));
+                   answer_with_estimate(answering, row));
     } else {
         answer_say(answering,
-                   "%snone of %llu episodes lost a write%s, not even single failures%s%s at their "
+                   "%snone of the %llu episodes that read the data back lost a write%s, not even "
+                   "single failures%s%s at their "
                    "worst moment. That rules out %s, but not rarer losses",
-                   with(answering, point), (unsigned long long)loss->episodes,
+                   answer_with_estimate(answering, row), (unsigned long long)loss->episodes,
                    at_write_rate(arena, row), loss->spared != NULL ? " or " : "",
                    loss->spared != NULL ? loss->spared : "", downtime_loss_bound(arena, loss));
     }
 }
 
-static void say_catch_up(struct answering *answering, uint32_t point, const double *extras)
+static void say_catch_up(struct answering *answering, const struct outcome_downtime *row)
 {
+    const double *extras = row->extras;
     answer_say(answering,
                "%sa node's return after its repair costs %s more than a quick one, %s absences of "
                "up to %s",
-               with(answering, point), downtime_words(answering->arena, extras[EXTRA_CATCH_UP_S]),
+               answer_with_estimate(answering, row),
+               downtime_words(answering->arena, extras[EXTRA_CATCH_UP_S]),
                extras[EXTRA_EXTRAPOLATED] > 0 ? "extrapolated from" : "measured with",
                downtime_words(answering->arena, extras[EXTRA_ABSENCE_S]));
 }
@@ -101,14 +93,14 @@ void answer_store_figures(struct answering *answering)
         }
         if (row->lost_data.chance > 0 && !has_loss) {
             has_loss = true;
-            say_loss(answering, point, row);
+            say_loss(answering, row);
         } else if (row->lost_data.chance == 0 && !has_none) {
             has_none = true;
-            say_no_loss(answering, point, row);
+            say_no_loss(answering, row);
         }
         if (row->extras[EXTRA_CATCH_UP_S] > 0 && !has_catch_up) {
             has_catch_up = true;
-            say_catch_up(answering, point, row->extras);
+            say_catch_up(answering, row);
         }
     }
 }

@@ -3,6 +3,7 @@
  * Names the busiest resource of the real programs in a configuration that failed a timing verdict.
  * A resource counts only if it was busy while the requests failed or were slow. */
 #include "analysis/answer/answering.h"
+#include "analysis/figures/crossing.h"
 #include "analysis/run/usage_names.h"
 #include "analysis/tables/outages.h"
 #include "analysis/tables/utilization.h"
@@ -18,12 +19,12 @@ void answer_saturated(struct answering *answering, const char *group, const char
                       const char *amount)
 {
     answering->has_saturation = true;
-    const char *name = strstr(resource, "thread") != NULL  ? "busiest thread"
-                       : strstr(resource, "quota") != NULL ? "CPU quota"
-                                                           : resource;
-    answer_say(answering, "the %s of %s %s saturated (%s)", name,
-               spec_group_label(answering->asked->cells[0].spec, group),
-               strcmp(name, "workers") == 0 ? "were" : "was", amount);
+    char *name = arena_strdup(answering->arena, resource);
+    for (char *dash = strchr(name, '-'); dash != NULL; dash = strchr(dash, '-')) {
+        *dash = ' ';
+    }
+    answer_say(answering, "the saturated resource was the %s of %s (%s)", name,
+               spec_group_label(answering->asked->cells[0].spec, group), amount);
 }
 
 /* Of the saturated resources, the one with the highest mean is the likeliest bottleneck. */
@@ -45,7 +46,8 @@ static bool was_busy_in_failure(const struct answering *answering, const union t
         isnan(row[UTILIZATION_AT_SLOWEST].number) ? 1 : row[UTILIZATION_AT_SLOWEST].number;
     const double at_failures = row[UTILIZATION_AT_FAILURES].number;
     return (isnan(at_failures) ? at_slowest : at_failures) >= COINCIDENCE_MIN ||
-           (at_slowest > 0 && claim != NULL && text_glob("latency*", claim->topic));
+           (at_slowest > 0 && claim != NULL && claim->threshold != NULL &&
+            claim->threshold->limit.metric == THRESHOLD_LATENCY);
 }
 
 static const union table_value *find_busiest(const struct answering *answering, uint32_t cell)
@@ -78,24 +80,13 @@ static bool is_timing_failure(const struct answering *answering)
         return false;
     }
     if (claim->kind == OUTCOME_THRESHOLD) {
-        return claim->status == EXIT_THRESHOLD && strstr(claim->topic, "lost-writes") == NULL;
+        return claim->status == EXIT_THRESHOLD &&
+               (claim->threshold == NULL || !crossing_is_of_lost_writes(claim->threshold));
     }
     const struct check_row *row = figures_check(answering->figures, claim->cell, claim->name);
     const bool is_partial = row != NULL && row->is_partial;
     return claim->kind == OUTCOME_CHECK && strcmp(claim->topic, "eventually") == 0 && !is_partial &&
            (claim->status == EXIT_CHECK_FAILED || claim->is_expected);
-}
-
-/* An outage test and a recovery test describe their errors themselves. */
-static void say_error(struct answering *answering, const struct run_spec *spec)
-{
-    const struct outcome_claim *claim = answering->answer.claim;
-    const struct outcome_cell *cell = &answering->outcome->cells[answering->answer.cell];
-    if (claim != NULL && claim->kind == OUTCOME_CHECK && cell->ok < cell->offered &&
-        spec->outage == NULL && !spec->metastability.is_asked &&
-        cell->arms.verdicts[OUTCOME_METASTABLE] == 0) {
-        answer_say(answering, "the most frequent error was %s", outcome_commonest_error(cell, 1));
-    }
 }
 
 /* A restarted store is busy too, but that does not explain a service that is gone or stuck. */
@@ -116,7 +107,6 @@ void answer_saturation(struct answering *answering)
     }
     const union table_value *row = find_busiest(answering, answering->answer.cell);
     if (row == NULL) {
-        say_error(answering, spec);
         return;
     }
     const char *amount = arena_printf(answering->arena, "%.0f%% busy at its peak",

@@ -168,21 +168,9 @@ static enum outcome_question question_of(const struct outcome_claim *claim)
 
 void answer_claim(struct answering *answering, const struct outcome_claim *claim)
 {
-    const struct outcome *outcome = answering->outcome;
-    const bool is_unknown = claim->status == EXIT_UNKNOWN;
-    const char *because = is_unknown ? "the result is unknown, because " : "";
-    const char *with = answer_with(answering, claim->cell);
-    const bool is_about_one_cell = is_unknown && outcome->status != EXIT_UNKNOWN;
-    uint32_t others = 0;
     ASSERT(claim->status != EXIT_HELD);
-    for (uint32_t i = 0; i < outcome->claim_count && claim->status == EXIT_THRESHOLD; i++) {
-        others += outcome->claims[i].status == EXIT_THRESHOLD && &outcome->claims[i] != claim;
-    }
     answer_cite(answering, question_of(claim), claim);
-    answer_say(answering, "%s%s%s", is_about_one_cell ? with : because,
-               is_about_one_cell ? because : with, clause_of(answering, claim));
-    if (others > 0) {
-        answer_say(answering, "%u other %s also crossed a limit", others,
-                   others == 1 ? "measurement" : "measurements");
-    }
+    answer_head(answering, "%s%s%s",
+                claim->status == EXIT_UNKNOWN ? "the result is unknown, because " : "",
+                answer_with(answering, claim->cell), clause_of(answering, claim));
 }

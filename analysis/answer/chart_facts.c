@@ -10,37 +10,14 @@
 #include "analysis/outcome/action_nouns.h"
 #include "sim/base/text.h"
 
-#include <ctype.h>
 #include <math.h>
 #include <string.h>
-
-size_t chart_finding_length(const char *answer)
-{
-    char quote = '\0';
-    size_t i = 0;
-    for (; answer[i] != '\0'; i++) {
-        const char own = answer[i];
-        /* An apostrophe has a letter before it, and inside quotes also one after it. */
-        const bool opens = (own == '\'' || own == '`') &&
-                           (i == 0 || !isalnum((unsigned char)answer[i - 1])) &&
-                           strchr(answer + i + 1, own) != NULL;
-        if (quote == '\0' && own == '.' && answer[i + 1] == ' ') {
-            return i + 1;
-        }
-        if (quote == '\0' && opens) {
-            quote = own;
-        } else if (own == quote && !isalpha((unsigned char)answer[i + 1])) {
-            quote = '\0';
-        }
-    }
-    return i;
-}
 
 const char *chart_title(const struct outcome *outcome, struct arena *arena)
 {
     const char *text =
-        outcome->answer.decision != NULL ? outcome->answer.decision : outcome->answer.text;
-    const size_t length = chart_finding_length(text);
+        outcome->answer.decision != NULL ? outcome->answer.decision : outcome->answer.headline;
+    const size_t length = strlen(text);
     return arena_strndup(arena, text, length - (length > 0 && text[length - 1] == '.' ? 1 : 0));
 }
 

@@ -6,9 +6,6 @@
 
 #include "analysis/answer/question.h"
 
-/* The length of the answer's first sentence, which is its finding. A full stop in quotes ends no
- * sentence. */
-size_t chart_finding_length(const char *answer);
 /* The title of the chart that shows the finding, without a full stop. */
 const char *chart_title(const struct outcome *outcome, struct arena *arena);
 

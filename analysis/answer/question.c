@@ -54,6 +54,18 @@ void question_add_limit(struct question_metric *metric, struct arena *arena,
     }
 }
 
+bool question_is_flat(const struct question *question, const struct question_metric *metric)
+{
+    const char *first = NULL;
+    bool is_flat = true;
+    for (uint32_t i = 0; i < question_point_count(question); i++) {
+        const char *text = metric->figures[i].text;
+        first = first != NULL ? first : text;
+        is_flat &= text == NULL || strcmp(text, first) == 0;
+    }
+    return is_flat;
+}
+
 const char *question_point_name(const struct question *question, uint32_t point,
                                 struct arena *arena)
 {

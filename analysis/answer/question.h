@@ -17,8 +17,9 @@ struct question_figure {
     const char *text; /* "7.9 ms"; NULL: nothing was measured, and the rest is unset */
     double value; /* seconds, a fraction or a number; infinite: never; NaN: there is only a text */
     uint32_t cell;
+    bool is_rough;  /* it is a bound, or not even its first digit is certain */
     bool is_open;   /* it is not failed, but the runs do not show that it passes */
-    bool is_failed; /* it shows a failed check, a crossed threshold or a lack of recovery */
+    bool is_failed; /* it shows a failed check or recovery, or misses a threshold or objective */
     const struct spec_threshold *crossed;    /* the first that it crosses; NULL: none */
     const char *withdrawn_by;                /* a doubt, which the text names; NULL: none */
     const struct outcome_downtime *estimate; /* by the most reliable method; NULL: none */
@@ -44,6 +45,7 @@ struct question_metric {
     bool has_caption; /* the scenario has its own words for it */
     bool is_share;    /* its figures are percentages, which no factor compares */
     bool is_duration;
+    bool is_row; /* a single configuration has it as a row of the answer */
     struct question_limit limits[QUESTION_LIMITS_MAX];
     uint32_t limit_count;
     struct question_figure *figures; /* one per point */
@@ -63,7 +65,7 @@ enum statement_kind {
     STATEMENT_FEWEST,     /* no smaller replica count meets the thresholds */
 };
 
-/* What a sentence of the answer says about a figure. */
+/* A fact about a figure, for scripts. */
 struct question_statement {
     enum statement_kind kind;
     const struct question_metric *metric;
@@ -84,6 +86,7 @@ struct question {
     uint32_t variant_count;
     bool is_curve;           /* the positions are rising replica counts */
     const char *assumptions; /* the failure rates of an estimate, as a sentence; NULL: none */
+    const char *objective;   /* "the objective of 99.9%", if the scenario states one; else NULL */
     struct question_metric *metrics;
     struct question_statement *statements;
     const bool *is_meeting; /* by cell: it meets all thresholds and checks; NULL: no decision */
@@ -103,8 +106,7 @@ uint32_t question_point_of(const struct question *question,
 /* "value", "least", ...: the kind in JSON. */
 const char *question_statement_name(enum statement_kind kind);
 
-/* The figures in rows and columns. Of more than QUESTION_ROWS_MAX rows, it has those that differ.
- */
+/* The figures in rows and columns. Of more than QUESTION_ROWS_MAX rows, it has a sample. */
 struct question_table {
     const char *title; /* the metric of all columns; NULL: the columns name theirs */
     const char **rows;

@@ -24,9 +24,8 @@ bool question_repeats_recovery(const struct answering *answering, const char *ch
 bool question_is_exhaustive(const struct answering *answering, uint32_t cell);
 int64_t question_runs_tested(const struct answering *answering, uint32_t cell);
 
-/* question_runs.c: true if more than a tenth of the requests failed. */
-bool question_has_many_errors(const struct outcome_cell *cell);
-
+/* True if all figures of the metric have the same text. */
+bool question_is_flat(const struct question *question, const struct question_metric *metric);
 /* Returns the metric with this title, and appends it if it is new. */
 struct question_metric *question_metric(struct question *question, struct arena *arena,
                                         enum question_source source, const char *title);

@@ -201,6 +201,7 @@ static struct question_figure figure_of(struct arena *arena, const struct outcom
                                                              : downtime_brief(arena, value)),
         .value = value,
         .cell = row->cell,
+        .is_rough = *qualifier != '\0',
         .estimate = row};
 }
 
@@ -322,6 +323,36 @@ static void add_thresholds(const struct deriving *of)
     }
 }
 
+/* An estimate meets the objective if its expected failed requests, or its downtime, fit the error
+ * budget. A bound on the wrong side decides nothing. */
+static void add_objective(const struct deriving *of)
+{
+    struct question *question = of->question;
+    for (uint32_t point = 0; point < question_point_count(question); point++) {
+        struct question_figure *figure = &question->metrics->figures[point];
+        const struct outcome_downtime *row = figure->estimate;
+        const struct spec_objective *objective =
+            &of->answering->asked->cells[figure->cell].spec->fleet.objective;
+        if (row == NULL || row->is_loss || !objective->is_stated) {
+            continue;
+        }
+        const double target = ldexp((double)objective->target, -32);
+        const double spent_s = objective->is_by_time || isnan(row->failed.value)
+                                   ? row->seconds.value
+                                   : row->failed.value;
+        const bool fits = spent_s <= downtime_s_per_year(1 - target);
+        const bool is_known =
+            !isnan(spent_s) && !(fits ? downtime_is_lower_bound(row) : row->seconds.is_bound);
+        const char *name = arena_printf(of->arena, "the objective of %.7g%% %s", 100 * target,
+                                        objective->is_by_time ? "uptime" : "successful requests");
+        question->objective = question->objective == NULL || strcmp(question->objective, name) == 0
+                                  ? name
+                                  : "the objective";
+        figure->is_failed |= is_known && !fits;
+        figure->is_open = !figure->is_failed && (figure->is_open || !is_known);
+    }
+}
+
 static int compare_replicas(const void *left, const void *right)
 {
     const struct outcome_downtime *const *rows[] = {left, right};
@@ -380,6 +411,7 @@ struct question *question_of_estimates(struct answering *answering)
         }
     }
     add_thresholds(&of);
+    add_objective(&of);
     for (uint32_t i = count; i-- > 0 && question->variant_count == 1 && !has_loss;) {
         add_details(&of, of.rows[i], places[i].position);
     }

@@ -156,29 +156,11 @@ bool question_recovers_late(const struct answering *answering, uint32_t cell)
            own->arms.recovery_s * 1e9 > (double)asked->within_ns;
 }
 
-/* "8.8 s", "metastable", or "8.8 s (3 of 5), metastable (2 of 5)". */
 static void add_recovery(struct question *question, struct answering *answering, uint32_t cell)
 {
-    const struct outcome *outcome = answering->outcome;
     struct arena *arena = answering->arena;
-    const struct outcome_arms *arms = &outcome->cells[cell].arms;
-    const int64_t runs = outcome->cells[cell].runs;
-    const char *text = NULL;
-    for (uint32_t i = 0; i < OUTCOME_VERDICT_COUNT; i++) {
-        const long long count = arms->verdicts[i];
-        if (count == 0) {
-            continue;
-        }
-        const bool is_stuck =
-            i == OUTCOME_UNDECIDED && arms->stuck == runs - arms->verdicts[OUTCOME_STABLE];
-        const char *part = i == OUTCOME_STABLE ? question_duration(arena, arms->recovery_s)
-                           : is_stuck          ? "no recovery"
-                                               : outcome_verdict_name(i);
-        part = count == runs
-                   ? part
-                   : arena_printf(arena, "%s (%lld of %lld)", part, count, (long long)runs);
-        text = text == NULL ? part : arena_printf(arena, "%s, %s", text, part);
-    }
+    const struct outcome_arms *arms = &answering->outcome->cells[cell].arms;
+    const char *text = answer_verdicts(arena, &answering->outcome->cells[cell]);
     const bool is_failed = arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] > 0;
     if (text != NULL) {
         struct question_metric *metric =
@@ -437,6 +419,7 @@ static void add_measurement(struct question *question, const struct answering *a
         figure->text = text;
     }
     figure->value = measured->value * unit;
+    figure->is_rough = measured->is_lower_bound;
     figure->is_open |= measured->is_open;
     figure->cell = measured->cell;
     /* Of two thresholds on one figure, a crossing that holds outranks a withdrawn one. */
@@ -519,11 +502,6 @@ static void demote_lone_figures(struct question *question)
 
 /* ----------------------------------------------------------------------------------- requests */
 
-bool question_has_many_errors(const struct outcome_cell *cell)
-{
-    return 10 * cell->ok < 9 * cell->offered;
-}
-
 static void add_success(struct question *question, const struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -569,20 +547,6 @@ static void add_goodput(struct question *question, const struct answering *answe
     }
 }
 
-/* Latency alone misleads if many requests fail. */
-static bool hides_errors(const struct answering *answering)
-{
-    bool has_errors = false;
-    for (uint32_t i = 0; i < answering->outcome->measurement_count; i++) {
-        const struct measurement *measured = &answering->outcome->measurements[i];
-        if (measured->threshold->limit.metric != THRESHOLD_LATENCY) {
-            return false;
-        }
-        has_errors |= question_has_many_errors(&answering->outcome->cells[measured->cell]);
-    }
-    return has_errors;
-}
-
 /* Adds the median or p99 of the latency of successful requests, if the configurations differ in it.
  */
 static void add_latency(struct question *question, struct answering *answering, bool is_tail,
@@ -593,8 +557,7 @@ static void add_latency(struct question *question, struct answering *answering, 
         arena_alloc_array(answering->arena, outcome->cell_count, sizeof(*figures));
     struct interval range = {INFINITY, 0};
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        const double seconds =
-            is_tail ? answering->figures->cells[i].p99_s : answering->figures->cells[i].median_s;
+        const double seconds = is_tail ? outcome->cells[i].p99_s : outcome->cells[i].median_s;
         if (isfinite(seconds)) {
             figures[i] = (struct question_figure){
                 .text = question_duration(answering->arena, seconds), .value = seconds, .cell = i};
@@ -604,6 +567,7 @@ static void add_latency(struct question *question, struct answering *answering, 
     if (range.high > LATENCY_SPREAD * range.low) {
         struct question_metric *metric =
             question_metric(question, answering->arena, QUESTION_MEASURED, title);
+        answering->has_latencies = true;
         metric->figures = figures;
         metric->is_duration = true;
     }
@@ -621,57 +585,33 @@ static bool has_even_success(const struct outcome *outcome)
     return range.high - range.low < 0.05;
 }
 
-static bool has_retries(const struct outcome *outcome)
-{
-    bool has_any = false;
-    for (uint32_t i = 0; i < outcome->cell_count && !has_any; i++) {
-        has_any = outcome->cells[i].attempts > outcome->cells[i].offered;
-    }
-    return has_any;
-}
-
-static void add_requests(struct question *question, const struct answering *answering,
-                         uint32_t index)
+/* The columns that only some sweeps need. */
+static void add_details(struct question *question, const struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
     struct arena *arena = answering->arena;
-    const struct outcome_cell *cell = &outcome->cells[index];
-    if (cell->offered > 0 && has_retries(outcome)) {
-        const double attempts = (double)cell->attempts / (double)cell->offered;
-        question_metric(question, arena, QUESTION_DETAIL, "client attempts per request")
-            ->figures[index] = (struct question_figure){
-            .text = arena_printf(arena, "%.2f", attempts), .value = attempts, .cell = index};
-    }
-    if (cell->struck > cell->unclear && cell->offered > 0) {
-        const long long unrecovered = cell->struck - cell->recovered - cell->unclear;
-        question_metric(question, arena, QUESTION_DETAIL, "recovery after the last fault")
-            ->figures[index] = (struct question_figure){
-            .text = unrecovered > 0 ? arena_printf(arena, "none in %lld of %lld", unrecovered,
-                                                   (long long)cell->struck)
-                                    : question_duration(arena, cell->recovery_s),
-            .value = unrecovered > 0 ? (double)INFINITY : cell->recovery_s,
-            .cell = index,
-            .withdrawn_by = cell->standing.doubt};
-    }
-    if (outcome->failing > 0 || cell->offered == 0) {
-        question_metric(question, arena, QUESTION_DETAIL, "failed runs")->figures[index] =
-            runs_figure(answering, index, cell->fail);
-    }
-}
-
-static void add_open_runs(struct question *question, const struct answering *answering)
-{
-    const struct outcome *outcome = answering->outcome;
-    bool has_any = false;
+    bool has_open = false;
+    bool has_retries = false;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        has_any |= outcome->cells[i].unknown + outcome->cells[i].error > 0;
+        has_open |= outcome->cells[i].unknown + outcome->cells[i].error > 0;
+        has_retries |= 10 * outcome->cells[i].attempts > 11 * outcome->cells[i].offered;
     }
-    for (uint32_t i = 0; i < outcome->cell_count && has_any; i++) {
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
-        question_metric(question, answering->arena, QUESTION_DETAIL, "runs without a verdict")
-            ->figures[i] =
-            share_figure(answering, i, cell->unknown + cell->error,
-                         cell->inconclusive > 0 ? cell->runs : question_runs_tested(answering, i));
+        if (has_open) {
+            question_metric(question, arena, QUESTION_DETAIL, "runs without a verdict")
+                ->figures[i] = share_figure(
+                answering, i, cell->unknown + cell->error,
+                cell->inconclusive > 0 ? cell->runs : question_runs_tested(answering, i));
+        }
+        if (has_retries && cell->offered > 0) {
+            struct question_metric *metric =
+                question_metric(question, arena, QUESTION_DETAIL, "attempts");
+            const double attempts = (double)cell->attempts / (double)cell->offered;
+            metric->is_row = true;
+            metric->figures[i] = (struct question_figure){
+                .text = arena_printf(arena, "%.2f", attempts), .value = attempts, .cell = i};
+        }
     }
 }
 
@@ -722,13 +662,10 @@ struct question *question_of_runs(struct answering *answering)
         add_latency(question, answering, false, "median latency of successes");
         add_latency(question, answering, true, "p99 latency of successes");
     }
-    if (names_nothing || hides_errors(answering)) {
+    if (names_nothing) {
         add_success(question, answering);
     }
-    for (uint32_t i = 0; i < outcome->cell_count && names_nothing; i++) {
-        add_requests(question, answering, i);
-    }
-    add_open_runs(question, answering);
+    add_details(question, answering);
     mark_doubted(question, outcome, arena);
     return question;
 }

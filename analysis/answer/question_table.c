@@ -4,13 +4,11 @@
 #include "analysis/answer/question_build.h"
 
 #include "analysis/figures/setting_names.h"
-#include "sim/base/hash.h"
-#include "sim/base/map.h"
-#include "sim/base/order.h"
 
 #include <string.h>
 
 #define GRID_COLUMNS_MAX  8
+#define SPACED_ROWS       24
 #define KEYED_COLUMNS_MAX 3 /* of more columns, only the first names their common key */
 
 static struct question_table table_new(struct arena *arena, uint32_t rows, uint32_t columns)
@@ -24,67 +22,31 @@ static struct question_table table_new(struct arena *arena, uint32_t rows, uint3
         .column_count = columns};
 }
 
-/* The order in which the rows of a long table are kept. */
-enum interest { STATED, FAILED, DISTINCT, REPEATED };
-
-/* `seen` has the earlier rows. */
-static enum interest interest_of(const struct question *question,
-                                 const struct question_table *table, uint32_t row, struct map *seen)
+static bool is_stated(const struct question *question, const struct question_figure *figure)
 {
-    uint64_t hash = 0;
-    bool is_failed = false;
-    bool is_stated = false;
-    for (uint32_t i = 0; i < table->column_count; i++) {
-        const struct question_figure *figure = table->figures[row * table->column_count + i];
-        hash = hash_mix(hash, hash_text(figure->text == NULL ? "" : figure->text));
-        is_failed |= figure->is_failed;
-        for (const struct question_statement *at = question->statements; at != NULL;
-             at = at->next) {
-            is_stated |= &at->metric->figures[at->point] == figure;
-        }
+    const struct question_statement *at = question->statements;
+    while (at != NULL && (&at->metric->figures[at->point] != figure || at->kind > STATEMENT_MOST)) {
+        at = at->next;
     }
-    const bool is_repeated = map_find(seen, hash) != NULL;
-    map_put(seen, hash, 0);
-    return is_stated ? STATED : is_repeated ? REPEATED : is_failed ? FAILED : DISTINCT;
+    return at != NULL;
 }
 
-static struct question_table shortened(const struct question *question, struct question_table table,
-                                       struct arena *arena)
+/* Keeps the rows with a figure of the headline or an extreme, and evenly spaced others. */
+static struct question_table shortened(const struct question *question, struct question_table table)
 {
-    if (table.row_count <= QUESTION_ROWS_MAX) {
-        return table;
-    }
-    enum interest *interests = arena_alloc_array(arena, table.row_count, sizeof(*interests));
-    struct {
-        uint64_t count;
-        uint64_t kept;
-        uint64_t visited;
-    } classes[REPEATED + 1] = {0};
-    struct map seen;
-    map_init(&seen);
-    for (uint32_t row = 0; row < table.row_count; row++) {
-        interests[row] = interest_of(question, &table, row, &seen);
-        classes[interests[row]].count++;
-    }
-    map_release(&seen);
-    for (uint64_t i = STATED, room = QUESTION_ROWS_MAX; i < REPEATED; i++) {
-        /* Failures leave room for the rows that show what passes. */
-        const uint64_t reserved = i == FAILED ? min_u64(classes[DISTINCT].count, room / 2) : 0;
-        classes[i].kept = min_u64(classes[i].count, room - reserved);
-        room -= classes[i].kept;
-    }
     uint32_t count = 0;
     for (uint32_t row = 0; row < table.row_count; row++) {
-        const enum interest own = interests[row];
-        /* The kept rows of a class are evenly spaced. */
-        if (classes[own].visited++ * classes[own].kept % classes[own].count >= classes[own].kept) {
-            continue;
+        const struct question_figure **figures = &table.figures[(size_t)row * table.column_count];
+        bool is_kept = table.row_count <= QUESTION_ROWS_MAX ||
+                       (uint64_t)row * SPACED_ROWS % table.row_count < SPACED_ROWS;
+        for (uint32_t i = 0; i < table.column_count && !is_kept; i++) {
+            is_kept = is_stated(question, figures[i]);
         }
-        for (uint32_t i = 0; i < table.column_count; i++) {
-            table.figures[count * table.column_count + i] =
-                table.figures[row * table.column_count + i];
+        if (is_kept && count < QUESTION_ROWS_MAX) {
+            memmove((void *)&table.figures[(size_t)count * table.column_count],
+                    (const void *)figures, table.column_count * sizeof(struct question_figure *));
+            table.rows[count++] = table.rows[row];
         }
-        table.rows[count++] = table.rows[row];
     }
     table.omitted = table.row_count - count;
     table.row_count = count;
@@ -108,7 +70,7 @@ struct question_table question_list_of(const struct question *question, struct a
             table.figures[point * columns + column] = &metric->figures[point];
         }
     }
-    return shortened(question, table, arena);
+    return shortened(question, table);
 }
 
 struct question_table question_table_of(const struct question *question, struct arena *arena)
@@ -126,7 +88,10 @@ struct question_table question_table_of(const struct question *question, struct 
     const bool are_positions_rows =
         positions > variants || (is_estimate && variants <= GRID_COLUMNS_MAX);
     const uint32_t columns = are_positions_rows ? variants : positions;
-    if (metric->next != NULL || columns == 1 || columns > GRID_COLUMNS_MAX) {
+    /* Only a grid has room for all points of a large sweep. */
+    const bool has_others = metric->next != NULL &&
+                            (!metric->next->is_row || positions * variants <= QUESTION_ROWS_MAX);
+    if (has_others || columns == 1 || columns > GRID_COLUMNS_MAX) {
         return question_list_of(question, arena);
     }
     struct question_table table = table_new(arena, positions * variants / columns, columns);
@@ -149,5 +114,5 @@ struct question_table question_table_of(const struct question *question, struct 
                 &metric->figures[are_positions_rows ? i * positions + row : row * positions + i];
         }
     }
-    return shortened(question, table, arena);
+    return shortened(question, table);
 }

@@ -1,27 +1,30 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Groups the failures of all runs, so that the report lists each distinct failure (a finding) once.
- * Two failures are one finding if they agree in both of these:
+ * Two failures are one finding if they agree in all of these:
  *
  * - Their signature, a short text that identifies a failure across seeds.
  * - How they count: as a real failure, as expected by the scenario, as possibly caused by squall
  *   itself, or as a bug that `knownDefects` accepts.
+ * - Whether the check has read a value that no client wrote. Such corruption comes first.
  *
  * Each finding names one run to replay. Runs in which it was the first failure are preferred,
  * because a later failure may be a mere consequence. Among those, the outage of a single service is
- * preferred, and then the shortest run.
+ * preferred, then a configuration next to one without the failure, and then the shortest run.
  *
  * Example: 8 runs crash in one function and then lose a write, and 1 run only loses a write. That
  * gives two findings. The run to replay for the lost write is the one without a crash.
  *
  * A search also divides each finding's runs into groups, by the faults before the failure. */
 #include "analysis/check/signature.h"
+#include "analysis/check/write_counts.h"
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
 #include "analysis/outcome/findings.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/spec/cause_note.h"
+#include "sim/spec/check_kind.h"
 #include "sim/spec/image_defect.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/outage.h"
@@ -84,30 +87,55 @@ static bool is_expected(const struct judging *judging, uint32_t cell, const char
            (expects_violations(asked) && !is_death && row != NULL && row->is_late);
 }
 
-static struct outcome_finding *finding_for(struct judging *judging, struct grouping *grouping,
-                                           const char *signature, bool is_accepted,
-                                           struct standing standing)
+static bool has_corrupt_read(struct judging *judging, const struct query_rows *violation)
 {
-    const uint64_t key = hash_mix(hash_text(signature), (uint64_t)is_accepted << 2 | standing.kind);
+    const char *check = violation->values[AT_CHECK].text;
+    return judging->outcome->cells[violation->cell].writes.corrupt_runs > 0 &&
+           (strcmp(check, SPEC_LOST_WRITES_CHECK) == 0 || strcmp(check, "linearizable") == 0) &&
+           query_sum(query_select(
+               judging->query, violation->cell,
+               "SELECT count(*) FROM metric WHERE run_id=%lld AND name='" WRITES_METRIC_CORRUPT "'",
+               (long long)violation->values[AT_RUN].integer)) > 0;
+}
+
+/* `like` has the members that tell findings apart. */
+static struct outcome_finding *finding_for(struct judging *judging, struct grouping *grouping,
+                                           const struct outcome_finding *like)
+{
+    const uint64_t key = hash_mix(hash_text(like->signature), (uint64_t)like->is_corruption << 3 |
+                                                                  (uint64_t)like->is_accepted << 2 |
+                                                                  like->example.standing.kind);
     const uint64_t *index = map_find(&grouping->index, key);
     if (index != NULL) {
         return vec_at(&grouping->items, (uint32_t)*index);
     }
     map_put(&grouping->index, key, grouping->items.count);
     struct outcome_finding *finding = vec_push(&grouping->items);
-    *finding = (struct outcome_finding){.signature = query_text(judging->query, signature),
-                                        .is_accepted = is_accepted,
-                                        .example.standing = standing};
+    *finding = *like;
+    finding->signature = query_text(judging->query, like->signature);
     return finding;
 }
 
-/* Prefers a run on a Linux file system, and then the shorter one. */
-static bool is_clearer(const struct asked *asked, const struct outcome_failure *a,
+/* True if a neighbor in the sweep has no failure. The failure is least obvious there. */
+static bool is_at_edge(const struct judging *judging, uint32_t cell)
+{
+    const struct outcome *outcome = judging->outcome;
+    return judging->asked->cells[cell].spec->outage == NULL &&
+           ((cell > 0 && outcome->cells[cell - 1].fail == 0) ||
+            (cell + 1 < outcome->cell_count && outcome->cells[cell + 1].fail == 0));
+}
+
+/* Prefers a run on a Linux file system, then one at the edge, and then the shorter one. */
+static bool is_clearer(const struct judging *judging, const struct outcome_failure *a,
                        const struct outcome_failure *b)
 {
+    const struct asked *asked = judging->asked;
     const bool is_b_weak = asked_has_weak_disk(&asked->cells[b->cell], b->seed);
     if (asked_has_weak_disk(&asked->cells[a->cell], a->seed) != is_b_weak) {
         return is_b_weak;
+    }
+    if (is_at_edge(judging, a->cell) != is_at_edge(judging, b->cell)) {
+        return is_at_edge(judging, a->cell);
     }
     return a->events != b->events ? a->events < b->events
            : a->seed != b->seed   ? a->seed < b->seed
@@ -156,7 +184,7 @@ static void add_to_group(struct judging *judging, struct outcome_finding *findin
 {
     struct finding_group *group = &finding->groups[cause_of(judging, row)];
     finding->group_count += group->runs == 0;
-    if (group->runs++ == 0 || is_clearer(judging->asked, run, &group->example)) {
+    if (group->runs++ == 0 || is_clearer(judging, run, &group->example)) {
         group->example = *run;
         group->example.replay = replay_of(judging, row);
     }
@@ -180,8 +208,12 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
         is_accepted ? (struct standing){0}
                     : judging_standing(judging, row->cell, check,
                                        is_expected(judging, row->cell, check, is_death));
-    struct outcome_finding *finding =
-        finding_for(judging, grouping, signature, is_accepted, standing);
+    struct outcome_finding *finding = finding_for(
+        judging, grouping,
+        &(struct outcome_finding){.signature = signature,
+                                  .is_accepted = is_accepted,
+                                  .is_corruption = !is_accepted && has_corrupt_read(judging, row),
+                                  .example.standing = standing});
     struct outcome_failure run = {.cell = row->cell,
                                   .seed = strtoull(values[AT_SEED].text, NULL, 16),
                                   .at_s = values[AT_TIME].real,
@@ -193,7 +225,7 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
         finding->runs == 0 || (is_first != (finding->first_in > 0) ? is_first
                                : has_one_outage != finding->has_one_outage
                                    ? has_one_outage
-                                   : is_clearer(judging->asked, &run, &finding->example));
+                                   : is_clearer(judging, &run, &finding->example));
     /* Several episodes of one run can have the same failure. */
     const uint64_t pair = hash_mix(
         hash_mix((uint64_t)(finding - (struct outcome_finding *)grouping->items.items), row->cell),
@@ -222,11 +254,10 @@ static int compare_findings(const void *left, const void *right)
 {
     const struct outcome_finding *a = left;
     const struct outcome_finding *b = right;
-    const int64_t keys[][2] = {{a->is_accepted, b->is_accepted},
-                               {a->example.standing.kind, b->example.standing.kind},
-                               {b->has_one_outage, a->has_one_outage},
-                               {b->first_in, a->first_in},
-                               {b->runs, a->runs}};
+    const int64_t keys[][2] = {
+        {a->is_accepted, b->is_accepted},     {a->example.standing.kind, b->example.standing.kind},
+        {b->is_corruption, a->is_corruption}, {b->has_one_outage, a->has_one_outage},
+        {b->first_in, a->first_in},           {b->runs, a->runs}};
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
         if (keys[i][0] != keys[i][1]) {
             return keys[i][0] < keys[i][1] ? -1 : 1;

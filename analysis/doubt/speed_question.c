@@ -27,7 +27,7 @@ bool speed_may_preempt(const struct run_spec *spec)
 static bool is_about_timing(const struct spec_threshold *threshold)
 {
     return crossing_applies(threshold) && threshold->limit.metric != THRESHOLD_VIOLATIONS &&
-           strstr(threshold->text, "lost-writes") == NULL;
+           !crossing_is_of_lost_writes(threshold);
 }
 
 /* The order is: the recovery test, checks, thresholds. An availability estimate has no question. */

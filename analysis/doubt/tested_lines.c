@@ -10,6 +10,7 @@
 #include "sim/base/map.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/spec/check_kind.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/node_names.h"
@@ -117,6 +118,9 @@ struct action {
     const char *name;
     int64_t injections;
     int64_t longest_ns; /* INT64_MAX: one lasted until the end */
+    int64_t shortest_ns;
+    int64_t start_ns; /* -1: the injections differ in it */
+    int64_t factor;   /* of a scaled load, in millionths; 0: none, or they differ */
 };
 
 struct actions {
@@ -133,7 +137,8 @@ static bool has_tested(const struct judging *judging, const struct spec_fault *f
            (!spec_mix_is_repair(fault) && judging_has_effect(judging, "fault", name));
 }
 
-/* cell, name, action, injections, the longest, whether one had no end */
+/* cell, name, action, injections, the longest, whether one had no end, the shortest, the first
+ * and the last start */
 static void take_action(struct judging *judging, struct actions *actions,
                         const struct query_rows *row)
 {
@@ -152,10 +157,20 @@ static void take_action(struct judging *judging, struct actions *actions,
         return;
     }
     struct action *action = &actions->items[index];
+    const int64_t factor =
+        fault != NULL && fault->action == SPEC_ACTION_SCALE ? (int64_t)fault->factor : 0;
     if (index == actions->count) {
-        *action = (struct action){.name = query_text(judging->query, values[2].text)};
+        *action = (struct action){.name = query_text(judging->query, values[2].text),
+                                  .shortest_ns = INT64_MAX,
+                                  .start_ns = values[7].integer,
+                                  .factor = factor};
         actions->count++;
     }
+    if (action->start_ns != values[7].integer || action->start_ns != values[8].integer) {
+        action->start_ns = -1;
+    }
+    action->factor = action->factor == factor ? factor : 0;
+    action->shortest_ns = min_i64(action->shortest_ns, values[6].integer);
     action->injections += values[3].integer;
     action->longest_ns =
         max_i64(action->longest_ns, values[5].integer != 0 ? INT64_MAX : values[4].integer);
@@ -174,16 +189,32 @@ static int compare_actions(const void *left, const void *right)
                                             : strcmp(a->name, b->name);
 }
 
-static const char *length_text(struct arena *arena, const struct action *action)
+static const char *rounded_text(struct arena *arena, int64_t ns)
 {
-    const int64_t step_ns = action->longest_ns >= NS_PER_S ? NS_PER_S / 10 : NS_PER_MS;
-    char length[32];
-    if (action->longest_ns == INT64_MAX || action->longest_ns < NS_PER_MS) {
-        return action->longest_ns == INT64_MAX ? " (until the end)" : "";
-    }
-    units_format_duration((action->longest_ns + step_ns / 2) / step_ns * step_ns, length,
-                          sizeof(length));
-    return arena_printf(arena, " (%s%s)", action->injections > 1 ? "longest " : "", length);
+    const int64_t step_ns = ns >= NS_PER_S ? NS_PER_S / 10 : NS_PER_MS;
+    char text[UNITS_BYTES];
+    return arena_strdup(
+        arena, units_format_duration((ns + step_ns / 2) / step_ns * step_ns, text, sizeof(text)));
+}
+
+/* "load ×3 at 20s (for 10s)", or "process kill 12 times (longest 2s)" if the times differ. */
+static const char *action_text(struct arena *arena, const struct action *action, int64_t runs)
+{
+    const char *noun = action->factor > 0
+                           ? arena_printf(arena, "load ×%g", (double)action->factor / 1e6)
+                           : action_noun(action->name);
+    const char *when = action->start_ns >= 0 && action->injections == runs
+                           ? arena_printf(arena, "at %s", rounded_text(arena, action->start_ns))
+                           : arena_printf(arena, "%lld time%s", (long long)action->injections,
+                                          plural(action->injections));
+    const bool is_even = action->shortest_ns == action->longest_ns;
+    const char *length = action->longest_ns == INT64_MAX
+                             ? (is_even ? " (until the end)" : " (some until the end)")
+                         : action->longest_ns < NS_PER_MS
+                             ? ""
+                             : arena_printf(arena, " (%s %s)", is_even ? "for" : "longest",
+                                            rounded_text(arena, action->longest_ns));
+    return arena_printf(arena, "%s %s%s", noun != NULL ? noun : action->name, when, length);
 }
 
 static void describe_faults(struct testing *testing)
@@ -194,19 +225,15 @@ static void describe_faults(struct testing *testing)
     struct query_rows row = query_select(
         judging->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, f.name, f.action, count(*), coalesce(max(f.end_ns-f.start_ns), "
-        "0), max(f.end_ns IS NULL) FROM fault f CROSS JOIN run r USING(run_id) "
-        "GROUP BY 1, 2, 3");
+        "0), max(f.end_ns IS NULL), coalesce(min(f.end_ns-f.start_ns), %lld), min(f.start_ns), "
+        "max(f.start_ns) FROM fault f CROSS JOIN run r USING(run_id) GROUP BY 1, 2, 3",
+        (long long)INT64_MAX);
     while (query_next(&row)) {
         take_action(judging, &actions, &row);
     }
     sort_stable(actions.items, actions.count, sizeof(*actions.items), compare_actions);
     for (uint32_t i = 0; i < actions.count; i++) {
-        const struct action *action = &actions.items[i];
-        const char *noun = action_noun(action->name);
-        add_item(&listing,
-                 arena_printf(testing->arena, "%s %lld time%s%s",
-                              noun != NULL ? noun : action->name, (long long)action->injections,
-                              plural(action->injections), length_text(testing->arena, action)));
+        add_item(&listing, action_text(testing->arena, &actions.items[i], judging->outcome->runs));
     }
     add_line(testing, "faults", &listing);
     if (actions.has_race_search && outcome_is_clean(judging->outcome)) {
@@ -476,7 +503,13 @@ static void describe_programs(struct testing *testing)
     const uint32_t assertions = list_tested(testing, PART_UNTESTED_ASSERTION).count;
     struct listing tests = {.arena = testing->arena};
     const char *where = testing->judging->outcome->failing > 0 ? "each passing run" : "each run";
-    if (services.count > 0) {
+    /* A known bug can stop a node of a service in a run that passes. */
+    const struct outcome *outcome = testing->judging->outcome;
+    bool has_exit = false;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        has_exit |= outcome->checks[i].known > 0 && check_has(outcome->checks[i].name, CHECK_DEATH);
+    }
+    if (services.count > 0 && !has_exit) {
         const bool has_names =
             testing->judging->asked->cells[0].spec->group_count > 1 || services.count > 1;
         judging_observation(

@@ -77,7 +77,7 @@ static void describe_failovers(struct testing *testing)
         judging_observation(
             judging, "failover",
             arena_printf(testing->arena,
-                         "none was tested; the seeds %d, %d and so on leave the leader down",
+                         "no leader stayed down; the seeds %d, %d and so on test that",
                          SPEC_FAILOVER_SEED, SPEC_FAILOVER_SEED + SPEC_FAILOVER_PERIOD));
     }
 }

@@ -11,6 +11,7 @@
  * Example: 30 of 100 requests fail, all because squall's client had no free connection. The
  * threshold "success: rate > 99%" is UNKNOWN, with the reason busy-connections. */
 #include "analysis/doubt/interference.h"
+#include "analysis/figures/crossing.h"
 #include "analysis/run/own_limits.h"
 #include "sim/spec/threshold.h"
 
@@ -59,11 +60,10 @@ static void review_crossing(struct judging *judging, struct outcome_claim *claim
     const bool is_extreme = aggregation == THRESHOLD_MIN || aggregation == THRESHOLD_MAX;
     const bool are_all_cut =
         figures->cut_by != NULL && figures->cut == judging->outcome->cells[claim->cell].runs;
-    const bool is_of_lost_writes = strstr(claim->threshold->text, "lost-writes") != NULL;
     if (are_all_cut && !is_extreme) {
         judging_withdraw(judging, claim, standing_withdrawn_by(figures->cut_by),
                          "a CPU or event limit ended every run");
-    } else if (!is_of_lost_writes) {
+    } else if (!crossing_is_of_lost_writes(claim->threshold)) {
         const struct refusal refusal = find_refusal(judging, claim->cell);
         if (refusal.doubt != NULL) {
             judging_withdraw(judging, claim, standing_withdrawn_by(refusal.doubt), refusal.reason);

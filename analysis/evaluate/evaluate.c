@@ -4,6 +4,7 @@
 #include "analysis/answer/answer.h"
 #include "analysis/claims/judging.h"
 #include "analysis/doubt/doubts.h"
+#include "analysis/evaluate/goodput.h"
 #include "analysis/tables/tables.h"
 #include "sim/base/base.h"
 
@@ -58,6 +59,7 @@ static bool evaluate(struct outcome *outcome, struct query query, bool has_point
     const struct outage_review outages = tables_fill(outcome, &figures, &query);
     if (query.is_fine) {
         outcome->answer = answer_of(outcome, query.asked, &figures, &outages, &outcome->arena);
+        goodput_load(outcome, &query);
     }
     figures_release(&figures);
     if (!query.is_fine) {

@@ -18,6 +18,9 @@ bool outcome_judge_points(struct results *results, const struct asked *asked,
                           const struct point_ramp *ramps, struct outcome *outcome, struct err *err);
 /* Adds the failure stories that the results file has so far. */
 bool outcome_load_stories(struct outcome *outcome, struct results *results, struct err *err);
+/* True if the stored story of the failure's run is about that failure. */
+bool outcome_has_story(const struct outcome *outcome, struct results *results,
+                       const struct outcome_failure *failure);
 /* An outcome of a campaign that could not be carried out or read: nothing but its status. */
 void outcome_init_failed(struct outcome *outcome, const char *scenario, const char *file,
                          int status);

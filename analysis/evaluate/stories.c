@@ -2,6 +2,7 @@
  *
  * Adds the stored stories to the failures and crossed thresholds of an outcome. */
 #include "analysis/evaluate/evaluate.h"
+#include "analysis/outcome/findings.h"
 #include "analysis/story/story.h"
 
 #include <string.h>
@@ -22,26 +23,59 @@ static bool load_story(struct outcome *outcome, struct results *results, int64_t
     return is_fine;
 }
 
-/* A run has one story, which may be about a failed check or another threshold. */
-static bool is_about(const struct vec *moments, const char *threshold)
+/* A run has one story, which may be about any of its failed checks or crossed thresholds. */
+static bool is_about(const struct vec *moments, const char *name)
 {
     for (uint32_t i = 0; moments != NULL && i < moments->count; i++) {
         const struct result_moment *moment = vec_at(moments, i);
         if (strcmp(moment->kind, story_kind_name(STORY_FINDING)) == 0) {
-            return strncmp(moment->text, threshold, sizeof(moment->text) - 1) == 0;
+            return strncmp(moment->text, name, sizeof(moment->text) - 1) == 0;
         }
     }
     return false;
 }
 
+/* The story of a failed command does not end with the name of its check. */
+static bool fits(const struct outcome *outcome, const struct vec *moments, const char *check)
+{
+    for (uint32_t i = 0; outcome->findings != NULL && i < outcome->findings->count; i++) {
+        if (is_about(moments, outcome->findings->items[i].example.reason)) {
+            return is_about(moments, check);
+        }
+    }
+    return moments != NULL && moments->count > 0;
+}
+
+static int64_t run_id_of(const struct outcome *outcome, struct results *results,
+                         const struct outcome_failure *failure)
+{
+    return results_run_id(results, outcome->cells[failure->cell].id, failure->seed);
+}
+
+bool outcome_has_story(const struct outcome *outcome, struct results *results,
+                       const struct outcome_failure *failure)
+{
+    struct vec moments;
+    vec_init(&moments, sizeof(struct result_moment), RESULT_MOMENTS_MAX);
+    const bool has =
+        results_read_story(results, run_id_of(outcome, results, failure), &moments, NULL) &&
+        fits(outcome, &moments, failure->reason);
+    vec_release(&moments);
+    return has;
+}
+
 bool outcome_load_stories(struct outcome *outcome, struct results *results, struct err *err)
 {
     bool is_fine = true;
-    for (uint32_t i = 0; i < outcome->failure_count && is_fine; i++) {
-        struct outcome_failure *failure = &outcome->failures[i];
-        const int64_t run_id =
-            results_run_id(results, outcome->cells[failure->cell].id, failure->seed);
-        is_fine = load_story(outcome, results, run_id, &failure->moments, err);
+    const uint32_t count = outcome->failure_count + (outcome->answer.failure != NULL);
+    for (uint32_t i = 0; i < count && is_fine; i++) {
+        struct outcome_failure *failure =
+            i < outcome->failure_count ? &outcome->failures[i] : outcome->answer.failure;
+        is_fine = load_story(outcome, results, run_id_of(outcome, results, failure),
+                             &failure->moments, err);
+        const bool is_shown = strcmp(failure->verdict, "error") == 0 ||
+                              fits(outcome, failure->moments, failure->reason);
+        failure->moments = is_shown ? failure->moments : NULL;
     }
     struct outcome_claim *claims = outcome_amend_claims(outcome);
     for (uint32_t i = 0; i < outcome->claim_count && is_fine; i++) {

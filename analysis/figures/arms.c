@@ -164,28 +164,15 @@ static void load_loops(struct loading *loading)
     }
 }
 
-static void load_unrecovered(struct loading *loading)
+static void load_slow_recoveries(struct loading *loading)
 {
     struct query_rows row =
         query_select(loading->query, OUTCOME_WHOLE,
-                     "SELECT r.cell_id, count(*) FROM run r CROSS JOIN metric m USING(run_id) "
-                     "WHERE m.name='%s' GROUP BY 1",
-                     fact_name(FACT_UNRECOVERED, "", (char[RESULT_METRIC_SIZE]){0}));
-    while (query_next(&row)) {
-        loading->cells[row.cell].unrecovered = row.values[1].integer;
-    }
-}
-
-static void load_slow_recoveries(struct loading *loading)
-{
-    struct query_rows row = query_select(
-        loading->query, OUTCOME_WHOLE,
-        "SELECT r.cell_id, count(*), max(r.recovery_ns) FROM run r CROSS JOIN metric m "
-        "USING(run_id) WHERE m.name='%s' GROUP BY 1",
-        fact_name(FACT_SLOW_RECOVERY, "", (char[RESULT_METRIC_SIZE]){0}));
+                     "SELECT r.cell_id, count(*) FROM run r CROSS JOIN metric m "
+                     "USING(run_id) WHERE m.name='%s' GROUP BY 1",
+                     fact_name(FACT_SLOW_RECOVERY, "", (char[RESULT_METRIC_SIZE]){0}));
     while (query_next(&row)) {
         loading->cells[row.cell].slow_recoveries = row.values[1].integer;
-        loading->cells[row.cell].slow_recovery_ns_max = row.values[2].integer;
     }
 }
 
@@ -221,9 +208,6 @@ void load_arms(struct loading *loading)
                                   .gate = "-"};
         is_asked |= asked->cells[i].spec->metastability.is_asked ||
                     part_has_diagnosis(asked->cells[i].spec);
-    }
-    if (asked->cells[0].spec->threshold_count > 0) {
-        load_unrecovered(loading);
     }
     if (loading->ramps != NULL) {
         take_ramps(loading);

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Sums up the runs and requests of each cell. */
+#include "analysis/check/write_counts.h"
 #include "analysis/figures/loading.h"
 #include "analysis/figures/threshold_data.h"
+#include "analysis/measure/exits.h"
 #include "analysis/outcome/outcome.h"
 
 #include <math.h>
@@ -81,6 +83,48 @@ static void load_unanswered(struct loading *loading)
     }
 }
 
+#define SUM_OF(metric) "sum(m.value*(m.name='" metric "')), "
+
+static void load_writes(struct loading *loading)
+{
+    static const char sums[] = SUM_OF(WRITES_METRIC_ACKNOWLEDGED) SUM_OF(WRITES_METRIC_KEPT)
+        SUM_OF(WRITES_METRIC_LOST) SUM_OF(WRITES_METRIC_MISSED) SUM_OF(WRITES_METRIC_OVERWRITTEN)
+            SUM_OF(WRITES_METRIC_UNREAD) SUM_OF(WRITES_METRIC_EMPTIED);
+    struct query_rows row = query_select(
+        loading->query, OUTCOME_WHOLE,
+        "SELECT r.cell_id, %s sum(m.name='" WRITES_METRIC_CORRUPT "') FROM run r CROSS JOIN "
+        "metric m ON m.run_id=r.run_id AND m.name GLOB 'writes.*' GROUP BY 1",
+        sums);
+    while (query_next(&row)) {
+        struct outcome_writes *writes = &loading->outcome_cells[row.cell].writes;
+        *writes = (struct outcome_writes){.acknowledged = row.values[1].integer,
+                                          .kept = row.values[2].integer,
+                                          .lost = row.values[3].integer,
+                                          .missed = row.values[4].integer,
+                                          .overwritten = row.values[5].integer,
+                                          .unread = row.values[6].integer,
+                                          .emptied_runs = row.values[7].integer,
+                                          .corrupt_runs = row.values[8].integer};
+        writes->unconfirmed = writes->acknowledged - writes->kept - writes->lost - writes->missed -
+                              writes->overwritten;
+    }
+}
+
+static void load_nodes(struct loading *loading)
+{
+    struct query_rows row = query_select(
+        loading->query, OUTCOME_WHOLE,
+        "SELECT r.cell_id, m.value, coalesce(d.value, 0), count(*) FROM run r CROSS JOIN metric m "
+        "ON m.run_id=r.run_id AND m.name='" EXITS_METRIC_NODES "' LEFT JOIN metric d ON "
+        "d.run_id=r.run_id AND d.name='" EXITS_METRIC_DOWN "' GROUP BY 1, 3, 2 ORDER BY 1, 3, 2");
+    while (query_next(&row)) {
+        struct outcome_nodes *nodes = &loading->outcome_cells[row.cell].nodes;
+        nodes->count = row.values[1].integer;
+        nodes->up = nodes->count - row.values[2].integer;
+        nodes->down_runs += nodes->up < nodes->count ? row.values[3].integer : 0;
+    }
+}
+
 /* Runs that were asked for, are needed, and are not there. */
 static void count_seeds(struct loading *loading)
 {
@@ -116,8 +160,8 @@ static void load_latencies(struct loading *loading)
         threshold_data_init(&data);
         loading->query->is_fine = threshold_data_load_times(
             &data, loading->query->results, loading->asked->cells[i].id, loading->query->err);
-        loading->cells[i].median_s = percentile_s(&data, 50);
-        loading->cells[i].p99_s = percentile_s(&data, 99);
+        loading->outcome_cells[i].median_s = percentile_s(&data, 50);
+        loading->outcome_cells[i].p99_s = percentile_s(&data, 99);
         threshold_data_release(&data);
     }
 }
@@ -133,6 +177,8 @@ void load_cells(struct loading *loading)
             .asked = asked->seeds.count,
             .spared = asked->cells[i].spared,
             .stuck = {NAN, NAN, NAN, false},
+            .median_s = NAN,
+            .p99_s = NAN,
             .recovery_s = NAN,
             .recovery_s_max = NAN,
         };
@@ -157,7 +203,9 @@ void load_cells(struct loading *loading)
     load_cell_names(loading);
     load_unanswered(loading);
     count_seeds(loading);
-    if (asked->cell_count > 1 && !loading->outcome->is_estimate) {
+    if (!loading->outcome->is_estimate) {
+        load_writes(loading);
+        load_nodes(loading);
         load_latencies(loading);
     }
 }

@@ -332,13 +332,13 @@ static void omit_inconclusive(struct loading *loading)
     }
 }
 
-/* Runs of earlier releases have no count. A cell with such a run gets none, since its maximum is
- * not known. */
+/* The lost elements of sets and queues. For writes, it serves the results of earlier releases,
+ * which lack the counts of write_counts.h. */
 static void load_lost(struct loading *loading)
 {
     struct query_rows row = query_select(
         loading->query, OUTCOME_WHOLE,
-        "SELECT r.cell_id, iif(count(m.value) = count(*), CAST(max(m.value) AS INTEGER), "
+        "SELECT r.cell_id, iif(count(m.value) = count(*), CAST(sum(m.value) AS INTEGER), "
         "0), v.invariant FROM violation v CROSS JOIN run r USING(run_id) LEFT JOIN metric m ON "
         "m.run_id=r.run_id AND m.name=iif(v.invariant='" SPEC_LOST_WRITES_CHECK
         "', '" FRESHNESS_MISSED_METRIC
@@ -346,7 +346,7 @@ static void load_lost(struct loading *loading)
     while (query_next(&row)) {
         struct check_row *found = row_of(loading->figures, row.cell, row.values[2].text);
         if (found != NULL) {
-            found->lost_most = row.values[1].integer;
+            found->lost = row.values[1].integer;
         }
     }
 }

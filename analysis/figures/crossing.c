@@ -3,6 +3,7 @@
  * Each run becomes the data of a cell with one run, so that threshold_judge computes all values. */
 #include "analysis/figures/crossing.h"
 
+#include "analysis/measure/freshness.h"
 #include "analysis/results/share.h"
 #include "sim/base/base.h"
 
@@ -14,6 +15,11 @@ bool crossing_applies(const struct spec_threshold *asked)
 {
     return !asked->is_elsewhere && asked->than == NULL &&
            threshold_rule(&asked->limit)->source != SOURCE_ESTIMATE;
+}
+
+bool crossing_is_of_lost_writes(const struct spec_threshold *asked)
+{
+    return asked->gauge.name != NULL && strcmp(asked->gauge.name, FRESHNESS_LOST) == 0;
 }
 
 bool crossing_is_named(const struct spec_threshold *asked, const char *name)

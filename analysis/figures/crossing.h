@@ -9,6 +9,8 @@
 
 /* False for thresholds on estimates and differences, and for those of other cells. */
 bool crossing_applies(const struct spec_threshold *asked);
+/* True for a threshold on the lost writes, which no timing explains. */
+bool crossing_is_of_lost_writes(const struct spec_threshold *asked);
 /* True if `name` is the threshold's metric, with or without its tags, or the name of its claim. */
 bool crossing_is_named(const struct spec_threshold *asked, const char *name);
 /* True if the run crosses the threshold by itself. `observed` may be NULL. */

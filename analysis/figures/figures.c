@@ -30,7 +30,7 @@ void figures_init(struct figures *figures, struct query *query, struct outcome *
     vec_init(&figures->flaws, sizeof(struct estimate_flaw), UINT32_MAX);
     vec_init(&figures->probes, sizeof(struct probe_count), UINT32_MAX);
     for (uint32_t i = 0; i < count; i++) {
-        cells[i] = (struct cell_figures){.median_s = NAN, .p99_s = NAN, .stuck_s = NAN};
+        cells[i] = (struct cell_figures){.stuck_s = NAN};
         vec_init(&cells[i].digests, sizeof(uint64_t), UINT32_MAX);
     }
     struct loading loading = {query, query->asked, outcome, outcome_cells, figures, cells, ramps};

@@ -30,7 +30,7 @@ struct check_row {
     bool is_partial;     /* that run failed a check of recovery, although total goodput recovered */
     const char *missing; /* the evidence that was lacking; NULL: none, or the check was violated */
     const char *gap;     /* identifier of the evidence that the whole cell lacks; NULL: none */
-    int64_t lost_most;   /* acknowledged writes or elements that one run lost; 0: not counted */
+    int64_t lost;        /* acknowledged writes or elements, in all runs; 0: not counted */
     uint64_t preceding;  /* the actions (action_bit) that began before the violation in each run */
 };
 
@@ -57,15 +57,11 @@ struct cell_figures {
     bool tolerates_inconclusive; /* it has such runs, and they are few */
     struct vec digests;          /* uint64_t, ascending, of runs that ended by themselves */
     int64_t boots_ended;         /* the boots of those runs */
-    double median_s; /* latency of the successful requests, only in a sweep; NaN: unknown */
-    double p99_s;
     /* With measured CPU time: */
     struct host_speed host;
     const struct charged_group *charged;
     uint32_t charged_count;
-    int64_t unrecovered; /* runs whose requests kept failing after the faults, without a check */
     int64_t slow_recoveries; /* runs with FACT_SLOW_RECOVERY */
-    int64_t slow_recovery_ns_max;
     /* In a recovery test: */
     struct verdict_counts verdicts;
     struct gate_outcome gate;

@@ -7,6 +7,8 @@
 
 #include "analysis/outcome/outcome.h"
 
+#include <string.h>
+
 /* The faults before a failure that can change what a node has on its disk. Two bugs often have one
  * symptom, but need different faults. */
 enum finding_cause {
@@ -42,6 +44,7 @@ struct outcome_finding {
     int64_t runs;        /* runs that show the finding */
     int64_t first_in;    /* of these, runs with no earlier failure */
     bool has_one_outage; /* its example took one service away, which is the easiest to understand */
+    bool is_corruption;  /* a read of its runs returned a value that no client wrote */
     const char *counts;  /* both numbers in words */
     /* Of `runs`, those that a repetition has replaced. */
     int64_t spoiled_runs;
@@ -64,6 +67,15 @@ struct outcome_findings {
      * accepted one, or a signature that is not just the name of a check. */
     bool is_informative;
 };
+
+/* True if this is the failure that the headline is about. */
+static inline bool outcome_is_lead(const struct outcome *outcome,
+                                   const struct outcome_failure *failure)
+{
+    const struct outcome_failure *lead = outcome->answer.failure;
+    return lead != NULL && lead->cell == failure->cell && lead->seed == failure->seed &&
+           strcmp(lead->reason, failure->reason) == 0;
+}
 
 /* The run that a crossed threshold names, for the writers of stories. Other claims have no story.
  */

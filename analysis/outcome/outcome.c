@@ -50,6 +50,33 @@ const char *outcome_withdrawn_by(const struct outcome *outcome, uint32_t cell, c
     return NULL;
 }
 
+const char *outcome_topic_name(enum outcome_topic topic)
+{
+    static const char *const names[TOPIC_COUNT] = {"requests", "goodput", "latency", "recovery",
+                                                   "writes",   "nodes",   "faults",  "known bugs"};
+    return names[topic];
+}
+
+const char *outcome_row_text(const struct outcome *outcome, enum outcome_topic topic,
+                             bool has_symbols, struct arena *arena)
+{
+    static const char *const blocks[] = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
+    static const char *const letters[] = {"_", ".", ".", ":", ":", "+", "+", "#"};
+    const struct outcome_goodput *goodput = &outcome->answer.goodput;
+    const char *text = outcome->answer.rows[topic];
+    if (topic != TOPIC_GOODPUT || text == NULL) {
+        return text;
+    }
+    const char *chart = "";
+    for (uint32_t i = 0; i < goodput->step_count; i++) {
+        /* Only a step without any success has the lowest level. */
+        const double rate = goodput->per_second[i];
+        const uint32_t level = rate > 0 ? 1 + (uint32_t)((6 * rate / goodput->peak) + 0.5) : 0;
+        chart = arena_printf(arena, "%s%s", chart, (has_symbols ? blocks : letters)[level]);
+    }
+    return arena_printf(arena, "%s  %s", chart, text);
+}
+
 struct outcome_claim *outcome_amend_claims(struct outcome *outcome)
 {
     struct outcome_claim *claims =
@@ -68,8 +95,9 @@ void outcome_release(struct outcome *outcome)
 
 void outcome_set_error(struct outcome *outcome, const char *message, uint32_t line)
 {
+    const char *text = arena_strdup(&outcome->arena, message);
     outcome->answer = (struct outcome_answer){
-        .text = arena_strdup(&outcome->arena, message), .cell = OUTCOME_WHOLE, .remark = ""};
+        .headline = text, .notes = "", .text = text, .cell = OUTCOME_WHOLE, .remark = ""};
     outcome->error_line = line;
 }
 

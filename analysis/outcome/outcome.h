@@ -141,6 +141,27 @@ struct outcome_gap {
     const char *kind; /* a word of analysis/check/gap.def */
 };
 
+/* The acknowledged writes of a cell's runs (analysis/check/write_counts.c). All are 0 if no check
+ * has followed them. */
+struct outcome_writes {
+    int64_t acknowledged;
+    int64_t kept;
+    int64_t lost;   /* a lower bound, unless each other write is kept */
+    int64_t missed; /* by a read that may have been stale */
+    int64_t overwritten;
+    int64_t unread; /* of the overwritten ones: no read had returned them */
+    int64_t unconfirmed;
+    int64_t emptied_runs; /* the store was empty after a loss */
+    int64_t corrupt_runs; /* a read returned a value that no client wrote */
+};
+
+/* The nodes at the end of a cell's runs, without pods and completed programs. */
+struct outcome_nodes {
+    int64_t count;     /* of the run in which the most were down; 0: none was counted */
+    int64_t up;        /* in that run */
+    int64_t down_runs; /* runs in which some node was down */
+};
+
 struct outcome_cell {
     int64_t id;        /* in the results file */
     const char *label; /* "nodes=5 preset=none"; "" for a scenario without a sweep */
@@ -175,6 +196,10 @@ struct outcome_cell {
     struct outcome_range availability; /* fraction of the measured time; one sample per seed */
     struct outcome_range stuck; /* fraction of decided runs that do not recover on their own */
     struct outcome_arms arms;
+    struct outcome_writes writes;
+    struct outcome_nodes nodes;
+    double median_s; /* latency of the successful requests; NaN: unknown */
+    double p99_s;
     int64_t struck;    /* runs with an injected fault */
     int64_t recovered; /* of these: goodput recovered until the end */
     int64_t unclear;   /* of these: not known; the others never recovered */
@@ -297,10 +322,44 @@ enum outcome_question {
     OUTCOME_QUESTION_COUNT
 };
 
-/* The result in plain sentences, which every format shows first (answer.h). */
+/* The rows that follow the headline, in their order. */
+enum outcome_topic {
+    TOPIC_REQUESTS,
+    TOPIC_GOODPUT,
+    TOPIC_LATENCY,
+    TOPIC_RECOVERY,
+    TOPIC_WRITES,
+    TOPIC_NODES,
+    TOPIC_FAULTS,
+    TOPIC_KNOWN_BUGS,
+    TOPIC_COUNT
+};
+
+#define OUTCOME_GOODPUT_STEPS 30
+
+/* The goodput over time of the run that the headline is about, or else of another run of its cell.
+ */
+struct outcome_goodput {
+    uint32_t cell;
+    uint64_t seed;
+    uint32_t step_count; /* 0: no run has a time series */
+    double step_s;
+    double per_second[OUTCOME_GOODPUT_STEPS];
+    double peak;
+};
+
+/* What every format shows first (answer.h): a headline, rows of facts, and then notes. All texts
+ * are single lines without markup. */
 struct outcome_answer {
-    const char *text;     /* one line of plain text without markup; never empty */
+    const char *headline; /* the failure or the decision; never empty */
+    const char *notes;    /* the cause, and what limits the result; "": none */
+    const char *text;     /* both together */
     const char *decision; /* its first clause, if that names the settings that pass; else NULL */
+    const char *rows[TOPIC_COUNT]; /* NULL: a table has this fact, or it does not apply */
+    struct outcome_goodput goodput;
+    /* The run of the headline's finding. The replay command and the first diagram are about it.
+     * NULL: the headline is not about a failed run. */
+    struct outcome_failure *failure;
     enum outcome_question question;
     uint32_t cell;                     /* the one that shows it best; OUTCOME_WHOLE: none */
     const struct outcome_claim *claim; /* the one that supports it; NULL: none */
@@ -383,6 +442,11 @@ static inline bool outcome_is_clean(const struct outcome *outcome)
 const char *outcome_kind_name(enum outcome_kind kind);
 /* "other", "correctness", "recovery", "availability" or "threshold". */
 const char *outcome_question_name(enum outcome_question question);
+/* "requests", "known bugs", ... */
+const char *outcome_topic_name(enum outcome_topic topic);
+/* The text of a row, with the small chart of the goodput. NULL: the answer lacks the row. */
+const char *outcome_row_text(const struct outcome *outcome, enum outcome_topic topic,
+                             bool has_symbols, struct arena *arena);
 /* "stable", "metastable", ...; verdict < OUTCOME_VERDICT_COUNT. */
 const char *outcome_verdict_name(uint32_t verdict);
 

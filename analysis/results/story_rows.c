@@ -7,7 +7,9 @@
 bool results_set_story(struct results *results, int64_t run_id, const struct vec *moments,
                        struct err *err)
 {
-    bool is_fine = true;
+    const struct store_value run = as_integer(run_id);
+    bool is_fine = moments->count == 0 ||
+                   store_put(results, "DELETE FROM story WHERE run_id=?1", &run, 1, err);
     for (uint32_t i = 0; i < moments->count && is_fine; i++) {
         const struct result_moment *moment = vec_at(moments, i);
         const struct store_value row[] = {

@@ -22,8 +22,6 @@ enum fact {
     FACT_STOPPED_CALLS,
     /* No subject: 1 + the index of the episode in which the run's first failure happened. */
     FACT_FAILED_EPISODE,
-    /* No subject: 1 if goodput stayed low after the faults, and no check asks about that. */
-    FACT_UNRECOVERED,
     /* The check of a set or queue: how many acknowledged elements were lost. */
     FACT_LOST_ELEMENTS,
     /* No subject: 1 if only a longer run saw the recovery, which was slow. */

@@ -6,6 +6,7 @@
 
 #include "analysis/outcome/outcome_table.h"
 
+extern const struct table_schema tiers_table;
 extern const struct table_schema utilization_table;
 enum utilization_column {
     UTILIZATION_SUBJECT,

@@ -4,7 +4,7 @@
  * table of its figures, and the replay command. */
 #include "reports/html/page.h"
 
-#include "analysis/answer/chart_facts.h"
+#include "analysis/answer/question.h"
 #include "analysis/tables/outages.h"
 
 #include <string.h>
@@ -52,6 +52,21 @@ static void add_paragraph(struct page *page, const char *opening, const char *te
     }
 }
 
+static void add_rows(struct page *page)
+{
+    const char *opening = "<dl id=\"rows\">\n";
+    for (enum outcome_topic topic = 0; topic < TOPIC_COUNT; topic++) {
+        const char *text = outcome_row_text(page->outcome, topic, true, page->arena);
+        if (text != NULL) {
+            text_printf(&page->text, "%s<dt>%s</dt><dd>", opening, outcome_topic_name(topic));
+            html_escape(&page->text, text);
+            text_add(&page->text, "</dd>\n");
+            opening = "";
+        }
+    }
+    text_add(&page->text, *opening == '\0' ? "</dl>\n" : "");
+}
+
 /* A sentence tells the control of an expected failure, so its table is folded. */
 static bool has_only_control(const struct outcome *outcome)
 {
@@ -77,7 +92,7 @@ static void add_second_picture(struct page *page)
 
 static void add_replay(struct page *page)
 {
-    const struct outcome_failure *failure = page_lead_failure(page);
+    const struct outcome_failure *failure = page->outcome->answer.failure;
     const struct outcome_claim *claim = page->outcome->answer.claim;
     const char *replay = failure != NULL ? failure->replay : claim != NULL ? claim->replay : "";
     if (*replay != '\0') {
@@ -98,8 +113,8 @@ bool section_answer(struct page *page, struct err *err)
     if (leads_with_story) {
         add_replay(page);
     }
-    const char *rest = outcome->answer.text + chart_finding_length(outcome->answer.text);
-    add_paragraph(page, "<p class=\"answer\">", rest + strspn(rest, " "));
+    add_rows(page);
+    add_paragraph(page, "<p class=\"answer\">", outcome->answer.notes);
     page_outages(page);
     if (!is_outage_test(outcome) && !has_only_control(outcome)) {
         add_table(page);

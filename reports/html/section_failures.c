@@ -113,24 +113,11 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
 const struct outcome_failure *page_lead_failure(const struct page *page)
 {
     const struct outcome *outcome = page->outcome;
-    const struct outcome_claim *claim = outcome->answer.claim;
-    const struct outcome_failure *lead = NULL;
-    if (outcome->answer.question != OUTCOME_ASKS_CORRECTNESS || claim == NULL ||
-        outcome_table_of(outcome, &outages_table)->row_count > 0) {
-        return NULL;
-    }
-    for (uint32_t i = 0; i < outcome->failure_count; i++) {
-        const struct outcome_failure *failure = &outcome->failures[i];
-        if (failure->moments == NULL || standing_is_withdrawn(failure->standing) ||
-            (standing_is_expected(failure->standing) && !claim->is_expected)) {
-            continue;
-        }
-        if (failure->cell == claim->cell && strcmp(failure->reason, claim->name) == 0) {
-            return failure;
-        }
-        lead = lead != NULL ? lead : failure;
-    }
-    return lead;
+    const struct outcome_failure *lead = outcome->answer.failure;
+    const bool has_story = lead != NULL && lead->moments != NULL &&
+                           outcome->answer.question == OUTCOME_ASKS_CORRECTNESS &&
+                           outcome_table_of(outcome, &outages_table)->row_count == 0;
+    return has_story ? lead : NULL;
 }
 
 void page_lead_story(struct page *page)
@@ -295,7 +282,7 @@ bool section_failures(struct page *page, struct err *err)
                  "the failure came first, if there is such a run.</p>\n");
     add_failures(page);
     for (uint32_t i = 0; i < page->outcome->failure_count; i++) {
-        if (!page->has_story || &page->outcome->failures[i] != page_lead_failure(page)) {
+        if (!page->has_story || !outcome_is_lead(page->outcome, &page->outcome->failures[i])) {
             add_story(page, &page->outcome->failures[i]);
         }
     }

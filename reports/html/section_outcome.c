@@ -5,7 +5,6 @@
  * takes one line. */
 #include "reports/html/page.h"
 
-#include "analysis/answer/chart_facts.h"
 #include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -270,10 +269,8 @@ static struct banner banner_of(const struct outcome *outcome)
     if (outcome->has_expected_failure) {
         return (struct banner){" bad", cross, "Expected failure"};
     }
-    for (uint32_t i = 0; i < outcome->check_count; i++) {
-        if (outcome->checks[i].known > 0) {
-            return (struct banner){" bad", cross, "Known bug"};
-        }
+    if (outcome->answer.rows[TOPIC_KNOWN_BUGS] != NULL) {
+        return (struct banner){" bad", cross, "Known bug"};
     }
     return outcome->answer.is_only_estimate ? (struct banner){"", "", word}
                                             : (struct banner){" good", "\xe2\x9c\x93 ", word};
@@ -292,9 +289,8 @@ bool section_finding(struct page *page, struct err *err)
         text_add(&page->text, "</p>\n");
     }
     const struct banner banner = banner_of(outcome);
-    const char *answer = outcome->answer.text;
     text_printf(&page->text, "<div class=\"outcome%s\"><p class=\"finding\">", banner.class);
-    html_escape(&page->text, arena_strndup(page->arena, answer, chart_finding_length(answer)));
+    html_escape(&page->text, outcome->answer.headline);
     text_printf(&page->text,
                 "</p>\n<p class=\"word\">%s%s <small>exit status %d</small></p></div>\n",
                 banner.mark, banner.word, outcome->status);

@@ -11,7 +11,6 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define GAIN_SHOWN  1.2
 #define LINES_SHOWN 16
 
 struct printing {
@@ -84,14 +83,7 @@ static void print_pair(void *context, const struct compare_pair *pair)
     } else {
         print_fleet(pair, half, printing->out);
     }
-    fputs(")", printing->out);
-    if (pair->paired.gain > GAIN_SHOWN) {
-        fprintf(printing->out,
-                ". With different seeds for each configuration, this precision would need %.3g "
-                "times as many runs",
-                pair->paired.gain);
-    }
-    fputs("\n", printing->out);
+    fputs(")\n", printing->out);
 }
 
 bool text_differences(struct results *results, const struct asked *asked,

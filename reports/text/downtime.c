@@ -1,25 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A name that is too long for its column gets a line of its own, so that no row is truncated or
- * wider than the summary. */
+ * Each table has a row for each service of each configuration. */
 #include "reports/text/downtime.h"
 
 #include "analysis/fleet/fleet_exact.h"
+#include "reports/text/layout.h"
 
 #include <math.h>
-#include <string.h>
-
-#define LINE_WIDTH     100
-#define NAME_WIDTH_MIN 13
-#define NAME_WIDTH_MAX 28
-#define CAUSE_WIDTH    15
-
-struct printer {
-    const struct outcome *outcome;
-    FILE *out;
-    struct arena arena;
-    int width; /* of the names */
-};
 
 const char *text_downtime_name(const struct outcome *outcome, const struct outcome_downtime *row,
                                struct arena *arena)
@@ -28,20 +15,10 @@ const char *text_downtime_name(const struct outcome *outcome, const struct outco
     return arena_printf(arena, "%s%s%s", cell, *cell == '\0' ? "" : " ", row->service);
 }
 
-static void print_name(struct printer *printer, const struct outcome_downtime *row)
-{
-    const char *name = text_downtime_name(printer->outcome, row, &printer->arena);
-    if (strlen(name) > (size_t)printer->width) {
-        fprintf(printer->out, "    %s\n", name);
-        name = "";
-    }
-    fprintf(printer->out, "    %-*s", printer->width, name);
-}
-
-static const char *time_text(struct printer *printer, double seconds)
+static const char *time_text(struct arena *arena, double seconds)
 {
     char text[32];
-    return arena_strdup(&printer->arena, downtime_format(seconds, text, sizeof(text)));
+    return arena_strdup(arena, downtime_format(seconds, text, sizeof(text)));
 }
 
 const char *text_downtime_doubt(const struct outcome_downtime *row)
@@ -63,130 +40,126 @@ const char *text_downtime_doubt(const struct outcome_downtime *row)
     return NULL;
 }
 
-static void print_total(struct printer *printer, const struct outcome_downtime *row)
+static void add_total(struct layout *layout, const struct outcome_downtime *row)
 {
-    struct arena *arena = &printer->arena;
+    struct arena *arena = &layout->arena;
     const struct outcome_range *seconds = &row->seconds;
     const double events = row->estimate.outages_per_h * HOURS_IN_A_YEAR;
     const bool is_known = !seconds->is_bound;
-    const char *interval = estimate_is_exact(row->sums->method) ? "exact"
-                           : isnan(seconds->high)               ? "unknown"
-                           : is_known
-                               ? arena_printf(arena, "%s .. %s", time_text(printer, seconds->low),
-                                              time_text(printer, seconds->high))
-                               : arena_printf(arena, "<= %s", time_text(printer, seconds->high));
-    print_name(printer, row);
-    fprintf(printer->out, "  %13s  %-22s  %13s  %11s\n",
-            is_known ? time_text(printer, seconds->value) : "none observed", interval,
-            is_known ? downtime_availability_text(arena, row->estimate.unavailability) : "-",
-            is_known && !isnan(events) ? arena_printf(arena, "%.4g", events) : "-");
+    layout_value(layout, "%s", is_known ? time_text(arena, seconds->value) : "none observed");
+    if (estimate_is_exact(row->sums->method) || isnan(seconds->high)) {
+        layout_value(layout, "%s", estimate_is_exact(row->sums->method) ? "exact" : "unknown");
+    } else {
+        layout_value(layout, "%s%s %s", is_known ? time_text(arena, seconds->low) : "",
+                     is_known ? " .." : "<=", time_text(arena, seconds->high));
+    }
+    layout_value(layout, "%s",
+                 is_known ? downtime_availability_text(arena, row->estimate.unavailability) : "-");
+    layout_value(layout, "%s",
+                 is_known && !isnan(events) ? arena_printf(arena, "%.4g", events) : "-");
     if (text_downtime_doubt(row) != NULL) {
-        fprintf(printer->out, "      ! %s\n", text_downtime_doubt(row));
+        layout_note(layout, arena_printf(arena, "! %s", text_downtime_doubt(row)));
     }
 }
 
-static void print_gain(struct printer *printer, const struct outcome_downtime *row)
+static void add_loss(struct layout *layout, const struct outcome_downtime *row)
 {
-    const char *interval = downtime_gain_interval(&printer->arena, row);
-    fprintf(printer->out, "    going from %u to %u replicas (%s): ", row->fewer->replicas,
-            row->replicas,
-            *row->variant == '\0' ? arena_printf(&printer->arena, "service '%s'", row->service)
-                                  : text_downtime_name(printer->outcome, row, &printer->arena));
-    if (isnan(row->gain.value)) {
-        fputs("unknown, because no outage was observed\n", printer->out);
+    const struct estimate *estimate = &row->estimate;
+    if (estimate->is_bound) {
+        layout_value(layout, "none observed");
+        layout_value(layout, "<= %.4g%%", 100 * estimate->interval.high);
         return;
     }
-    fprintf(printer->out, "%s downtime per year\n",
-            downtime_change_text(&printer->arena, row->gain.value));
-    if (*interval != '\0') {
-        fprintf(printer->out, "      %g%% CI: %s\n", 100 * row->confidence, interval);
+    layout_value(layout, "%.4g%%", 100 * estimate->unavailability);
+    if (estimate_is_exact(row->sums->method)) {
+        layout_value(layout, "closed form");
+    } else {
+        layout_value(layout, "%.4g%% .. %.4g%%", 100 * estimate->interval.low,
+                     100 * estimate->interval.high);
     }
 }
 
-static int column_width(const char *title)
+static void print_totals(const struct outcome *outcome, bool is_loss, FILE *out)
 {
-    return strlen(title) > CAUSE_WIDTH ? (int)strlen(title) : CAUSE_WIDTH;
+    struct layout layout;
+    layout_init(&layout,
+                is_loss ? "DATA LOSS WHEN MANY NODES FAIL SIMULTANEOUSLY" : "AVAILABILITY");
+    layout_column(&layout, LAYOUT_NUMBER, is_loss ? "probability" : "downtime/year");
+    layout_column(&layout, LAYOUT_WORD,
+                  arena_printf(&layout.arena, "%g%% CI", 100 * outcome->downtimes->confidence));
+    if (!is_loss) {
+        layout_column(&layout, LAYOUT_NUMBER, "availability");
+        layout_column(&layout, LAYOUT_NUMBER, "events/year");
+    }
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        const struct outcome_downtime *row = &outcome->downtimes[i];
+        if (row->is_loss == is_loss) {
+            layout_row(&layout, text_downtime_name(outcome, row, &layout.arena));
+            (is_loss ? add_loss : add_total)(&layout, row);
+        }
+    }
+    layout_finish(&layout, out);
 }
 
-/* Prints as many columns as fit, at least one, and returns their number. */
-static uint32_t print_cause_block(struct printer *printer, const char *const *titles,
-                                  uint32_t count)
+static void print_gains(const struct outcome *outcome, FILE *out)
 {
-    uint32_t fit = 0;
-    int used = 4 + printer->width;
-    fprintf(printer->out, "    %-*s", printer->width, "configuration");
-    while (fit < count && (fit == 0 || used + 2 + column_width(titles[fit]) <= LINE_WIDTH)) {
-        used += fprintf(printer->out, "  %*s", column_width(titles[fit]), titles[fit]);
-        fit++;
-    }
-    fputc('\n', printer->out);
-    for (uint32_t i = 0; i < printer->outcome->downtime_count; i++) {
-        const struct outcome_downtime *row = &printer->outcome->downtimes[i];
-        if (row->cause_count == 0) {
-            continue;
+    struct layout layout;
+    layout_init(&layout, "GAIN FROM MORE REPLICAS");
+    layout_column(&layout, LAYOUT_WORD, "replicas");
+    layout_column(&layout, LAYOUT_WORD, "downtime/year");
+    layout_column(&layout, LAYOUT_PHRASE, "confidence interval");
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        const struct outcome_downtime *row = &outcome->downtimes[i];
+        if (row->fewer != NULL) {
+            layout_row(&layout, text_downtime_name(outcome, row, &layout.arena));
+            layout_value(&layout, "%u to %u", row->fewer->replicas, row->replicas);
+            layout_value(&layout, "%s",
+                         isnan(row->gain.value)
+                             ? "unknown"
+                             : downtime_change_text(&layout.arena, row->gain.value));
+            layout_value(&layout, "%s", downtime_gain_interval(&layout.arena, row));
         }
-        print_name(printer, row);
-        for (uint32_t c = 0; c < fit; c++) {
-            const struct downtime_cause *cause = downtime_find_cause(row, titles[c]);
-            fprintf(printer->out, "  %*s", column_width(titles[c]),
-                    cause == NULL ? "-" : downtime_cause_text(&printer->arena, cause));
-        }
-        fputc('\n', printer->out);
     }
-    return fit;
+    layout_finish(&layout, out);
 }
 
-static void print_causes(struct printer *printer)
+static void print_causes(const struct outcome *outcome, struct arena *arena, FILE *out)
 {
     uint32_t count = 0;
     uint32_t note_count = 0;
-    const char **titles = downtime_cause_titles(printer->outcome, &printer->arena, &count);
-    const char **notes = downtime_notes(printer->outcome, &printer->arena, &note_count);
+    const char **titles = downtime_cause_titles(outcome, arena, &count);
+    const char **notes = downtime_notes(outcome, arena, &note_count);
     if (count == 1 && note_count == 0) {
         return; /* the table would repeat the totals */
     }
-    fputs("\n  DOWNTIME PER YEAR BY CAUSE\n", printer->out);
-    for (uint32_t done = 0; done < count;) {
-        done += print_cause_block(printer, titles + done, count - done);
+    struct layout layout;
+    layout_init(&layout, "DOWNTIME PER YEAR BY CAUSE");
+    for (uint32_t i = 0; i < count; i++) {
+        layout_column(&layout, LAYOUT_NUMBER, titles[i]);
     }
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        const struct outcome_downtime *row = &outcome->downtimes[i];
+        if (row->cause_count > 0) {
+            layout_row(&layout, text_downtime_name(outcome, row, arena));
+        }
+        for (uint32_t k = 0; k < count && row->cause_count > 0; k++) {
+            const struct downtime_cause *cause = downtime_find_cause(row, titles[k]);
+            layout_value(&layout, "%s", cause == NULL ? "-" : downtime_cause_text(arena, cause));
+        }
+    }
+    layout_finish(&layout, out);
     for (uint32_t i = 0; i < note_count; i++) {
-        fprintf(printer->out, "    %s\n", notes[i]);
+        fprintf(out, "%s    %s\n", count + i == 0 ? "\n  DOWNTIME PER YEAR BY CAUSE\n" : "",
+                notes[i]);
     }
 }
 
-void text_downtime(const struct outcome *outcome, FILE *out)
+void text_downtime(const struct outcome *outcome, struct arena *arena, FILE *out)
 {
-    struct printer printer = {.outcome = outcome, .out = out, .width = NAME_WIDTH_MIN};
-    const struct outcome_downtime *first = NULL;
-    arena_init(&printer.arena);
-    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
-        const struct outcome_downtime *row = &outcome->downtimes[i];
-        const size_t length = strlen(text_downtime_name(outcome, row, &printer.arena));
-        printer.width =
-            length <= NAME_WIDTH_MAX && (int)length > printer.width ? (int)length : printer.width;
-        first = first == NULL && !row->is_loss ? row : first;
+    print_totals(outcome, false, out);
+    print_gains(outcome, out);
+    if (!outcome->downtimes->is_loss) {
+        print_causes(outcome, arena, out);
     }
-    if (first != NULL) {
-        fprintf(out, "\n  AVAILABILITY\n    %-*s  %13s  %-22s  %13s  %11s\n", printer.width,
-                "configuration", "downtime/year",
-                arena_printf(&printer.arena, "%g%% CI", 100 * first->confidence), "availability",
-                "events/year");
-    }
-    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
-        if (!outcome->downtimes[i].is_loss) {
-            print_total(&printer, &outcome->downtimes[i]);
-        }
-    }
-    const char *heading = "\n  GAIN FROM MORE REPLICAS\n";
-    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
-        if (outcome->downtimes[i].fewer != NULL) {
-            fputs(heading, out);
-            heading = "";
-            print_gain(&printer, &outcome->downtimes[i]);
-        }
-    }
-    if (first != NULL) {
-        print_causes(&printer);
-    }
-    arena_release(&printer.arena);
+    print_totals(outcome, true, out);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The summary's tables of downtime per year, of the gain from more replicas, and of the causes. */
+ * The summary's tables of downtime per year, the gain from more replicas, the causes and data loss.
+ */
 #ifndef SQUALL_REPORTS_TEXT_DOWNTIME_H
 #define SQUALL_REPORTS_TEXT_DOWNTIME_H
 
@@ -8,8 +9,8 @@
 
 #include <stdio.h>
 
-/* Prints nothing if the outcome has no downtime estimate. */
-void text_downtime(const struct outcome *outcome, FILE *out);
+/* The outcome must have an estimate. */
+void text_downtime(const struct outcome *outcome, struct arena *arena, FILE *out);
 /* "nodes=3 writes", in the arena. */
 const char *text_downtime_name(const struct outcome *outcome, const struct outcome_downtime *row,
                                struct arena *arena);

@@ -10,30 +10,6 @@
 #include <math.h>
 #include <string.h>
 
-#define LOSS_NAME_WIDTH 44
-
-static void print_loss(const char *name, const struct outcome_downtime *row, FILE *out)
-{
-    const struct estimate *estimate = &row->estimate;
-    char value[48] = "none observed";
-    if (!estimate->is_bound) {
-        snprintf(value, sizeof(value), "%.4g%%", 100 * estimate->unavailability);
-    }
-    if (strlen(name) > LOSS_NAME_WIDTH) {
-        fprintf(out, "    %s\n", name);
-        name = "";
-    }
-    fprintf(out, "    %-*s  %13s  ", LOSS_NAME_WIDTH, name, value);
-    if (estimate_is_exact(row->sums->method)) {
-        fputs("closed form\n", out);
-    } else if (estimate->is_bound) {
-        fprintf(out, "<= %.4g%%\n", 100 * estimate->interval.high);
-    } else {
-        fprintf(out, "%.4g%% .. %.4g%%\n", 100 * estimate->interval.low,
-                100 * estimate->interval.high);
-    }
-}
-
 /* The evidence of a sampled estimate, and the command that replays its longest outage. */
 static void print_sample(const struct asked_cell *cell, const struct outcome_downtime *row,
                          FILE *out)
@@ -47,7 +23,7 @@ static void print_sample(const struct asked_cell *cell, const struct outcome_dow
         return;
     }
     if (row->sums->method == ESTIMATE_DECOMPOSE) {
-        fprintf(out, ", %llu episodes", (unsigned long long)estimate->hits);
+        fprintf(out, ", %llu episodes with an outage", (unsigned long long)estimate->hits);
     } else if (estimate->hits > 0) {
         fprintf(out, ", %llu samples with an outage (%.0f effective)",
                 (unsigned long long)estimate->hits, estimate->effective);
@@ -134,26 +110,6 @@ static void print_methods(const struct asked *asked, const struct outcome *outco
     print_choices(asked, out);
 }
 
-static void print_losses(const struct outcome *outcome, FILE *out)
-{
-    struct arena arena;
-    bool has_heading = false;
-    arena_init(&arena);
-    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
-        const struct outcome_downtime *row = &outcome->downtimes[i];
-        if (row->is_loss && !has_heading) {
-            fprintf(out,
-                    "\n  DATA LOSS WHEN MANY NODES FAIL SIMULTANEOUSLY\n    %-*s  %13s  %g%% CI\n",
-                    LOSS_NAME_WIDTH, "configuration", "probability", 100 * row->confidence);
-            has_heading = true;
-        }
-        if (row->is_loss) {
-            print_loss(text_downtime_name(outcome, row, &arena), row, out);
-        }
-    }
-    arena_release(&arena);
-}
-
 void text_estimates(const struct asked *asked, const struct outcome *outcome, FILE *out)
 {
     if (outcome->downtime_count == 0) {
@@ -161,8 +117,7 @@ void text_estimates(const struct asked *asked, const struct outcome *outcome, FI
     }
     struct arena arena;
     arena_init(&arena);
-    text_downtime(outcome, out);
-    print_losses(outcome, out);
+    text_downtime(outcome, &arena, out);
     print_methods(asked, outcome, &arena, out);
     arena_release(&arena);
 }

@@ -68,13 +68,14 @@ static void print_signature(const char *signature, FILE *out)
     text_release(&text);
 }
 
-static void print_finding(const struct asked *asked, const struct outcome_finding *finding,
-                          FILE *out)
+static void print_finding(const struct outcome_finding *finding, bool has_counts, FILE *out)
 {
     print_reason(&finding->example, out);
     print_stack(finding->stack, out);
-    fprintf(out, "      %s%s\n", finding->counts,
-            standing_is_expected(finding->example.standing) ? ", as expected" : "");
+    if (has_counts) {
+        fprintf(out, "      %s%s\n", finding->counts,
+                standing_is_expected(finding->example.standing) ? ", as expected" : "");
+    }
     if (strcmp(finding->signature, finding->example.reason) != 0) {
         print_signature(finding->signature, out);
     }
@@ -87,7 +88,6 @@ static void print_finding(const struct asked *asked, const struct outcome_findin
               "(unnamed-...) for functions without symbols.\n",
               out);
     }
-    print_replay(asked, &finding->example, out);
 }
 
 /* A single group says nothing that its finding has not said. */
@@ -126,25 +126,6 @@ static void print_accepted(const struct outcome_findings *findings, const char *
     }
 }
 
-void text_known_bugs(const struct outcome *outcome, FILE *out)
-{
-    for (uint32_t i = 0; outcome->findings != NULL && i < outcome->findings->count; i++) {
-        const struct outcome_finding *finding = &outcome->findings->items[i];
-        if (finding->spoiled_runs > 0 && !finding->is_of_image) {
-            print_text("  note: the known bug '", finding->signature, out);
-            fprintf(out,
-                    "' spoiled %lld of %lld runs, so squall checked repetitions with other random "
-                    "choices.\n",
-                    (long long)finding->spoiled_runs, (long long)outcome->runs);
-        } else if (finding->is_accepted && !finding->is_of_image && outcome->status != EXIT_HELD) {
-            /* The answer names it only in a PASS, but it may be why a check is undecided. */
-            print_text("  note: the known bug '", finding->signature, out);
-            fprintf(out, "' occurred in %lld of %lld runs.\n", (long long)finding->runs,
-                    (long long)outcome->runs);
-        }
-    }
-}
-
 void text_unmatched(const struct outcome *outcome, FILE *out)
 {
     const struct outcome_findings *findings = outcome->findings;
@@ -179,68 +160,52 @@ static bool are_grouped(const struct outcome_findings *findings)
            !findings->items[0].is_accepted;
 }
 
-/* True for the shortest run that ended in this way, on a Linux file system if there is one. */
-static bool is_example(const struct asked *asked, const struct outcome *outcome,
-                       const struct outcome_failure *failure)
-{
-    const bool is_weak = asked_has_weak_disk(&asked->cells[failure->cell], failure->seed);
-    for (uint32_t i = 0; i < outcome->failure_count; i++) {
-        const struct outcome_failure *other = &outcome->failures[i];
-        const bool is_other_weak = asked_has_weak_disk(&asked->cells[other->cell], other->seed);
-        const bool is_better = is_other_weak != is_weak ? is_weak : other < failure;
-        if (is_better && strcmp(other->reason, failure->reason) == 0 &&
-            other->standing.kind == failure->standing.kind) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* The failures that one round prints. */
-struct kind {
-    enum standing_kind standing;
-    bool is_cited; /* by the answer */
-};
-
-static bool is_of_kind(const struct outcome *outcome, const struct outcome_failure *failure,
-                       struct kind kind)
-{
-    const struct outcome_claim *cited = outcome->answer.claim;
-    return failure->standing.kind == kind.standing &&
-           kind.is_cited == (cited != NULL && strcmp(cited->name, failure->reason) == 0);
-}
-
-static void print_kinds(const struct asked *asked, const struct outcome *outcome, struct kind kind,
-                        FILE *out)
+/* The finding of the headline comes first. A short list does not repeat its command. */
+static void print_findings(const struct asked *asked, const struct outcome *outcome,
+                           bool has_groups, FILE *out)
 {
     const struct outcome_findings *findings = outcome->findings;
-    const bool is_grouped = are_grouped(findings);
-    for (uint32_t i = 0; is_grouped && i < findings->count; i++) {
-        const struct outcome_finding *finding = &findings->items[i];
-        if (!finding->is_accepted && is_of_kind(outcome, &finding->example, kind)) {
-            print_finding(asked, finding, out);
-        }
-    }
-    for (uint32_t i = 0; i < outcome->failure_count; i++) {
-        const struct outcome_failure *failure = &outcome->failures[i];
-        if ((!is_grouped || strcmp(failure->verdict, "unknown") == 0) &&
-            is_of_kind(outcome, failure, kind) && is_example(asked, outcome, failure)) {
-            print_reason(failure, out);
-            print_replay(asked, failure, out);
+    for (uint32_t i = 0; i < 2 * findings->count; i++) {
+        const bool is_first = i < findings->count;
+        const struct outcome_finding *finding =
+            &findings->items[is_first ? i : i - findings->count];
+        if (!finding->is_accepted && outcome_is_lead(outcome, &finding->example) == is_first) {
+            const struct outcome_failure *lead = outcome->answer.failure;
+            print_finding(finding, findings->is_informative, out);
+            if (has_groups || is_first || lead == NULL ||
+                strcmp(lead->replay, finding->example.replay) != 0) {
+                print_replay(asked, &finding->example, out);
+            }
+            if (has_groups) {
+                print_groups(finding, out);
+            }
         }
     }
 }
 
 void text_failures(const struct asked *asked, const struct outcome *outcome, FILE *out)
 {
-    if (outcome->failing > 0) {
-        static const enum standing_kind order[] = {STANDING_HOLDS, STANDING_WITHDRAWN,
-                                                   STANDING_EXPECTED};
-        fprintf(out, "  %lld of %lld runs did not pass%s:\n", (long long)outcome->failing,
-                (long long)outcome->runs,
-                outcome->failing > 1 ? ". Each kind of failure, with its shortest run" : "");
-        for (uint32_t i = 0; i < 2 * ARRAY_COUNT(order); i++) {
-            print_kinds(asked, outcome, (struct kind){order[i / 2], i % 2 == 0}, out);
+    if (outcome->failing == 0) {
+        return;
+    }
+    fprintf(out, "  %lld of %lld runs did not pass%s:\n", (long long)outcome->failing,
+            (long long)outcome->runs,
+            outcome->failing > 1 ? ". Each kind of failure, with one of its runs" : "");
+    print_findings(asked, outcome, false, out);
+    for (uint32_t i = 0; i < outcome->failure_count; i++) {
+        const struct outcome_failure *failure = &outcome->failures[i];
+        bool is_new = true;
+        for (uint32_t k = 0; k < i; k++) {
+            is_new &= strcmp(outcome->failures[k].reason, failure->reason) != 0;
+        }
+        for (uint32_t k = 0;
+             k < outcome->findings->count && strcmp(failure->verdict, "unknown") != 0; k++) {
+            const char *check = outcome->findings->items[k].example.reason;
+            is_new &= strncmp(check, failure->reason, strlen(check)) != 0;
+        }
+        if (is_new) {
+            print_reason(failure, out);
+            print_replay(asked, failure, out);
         }
     }
 }
@@ -254,20 +219,17 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
     if (outcome->failing > 0) {
         fprintf(out, "%s  %lld of %lld runs did not pass%s:\n", gap, (long long)outcome->failing,
                 (long long)outcome->runs,
-                is_grouped                      ? ". Each kind of failure, with its shortest run"
+                is_grouped                      ? ". Each kind of failure, with one of its runs"
                 : outcome->failing > RUNS_SHOWN ? ". The shortest of these, with replay commands"
                                                 : "");
     }
-    for (uint32_t i = 0; is_grouped && i < findings->count && !findings->items[i].is_accepted;
-         i++) {
-        print_finding(asked, &findings->items[i], out);
-        print_groups(&findings->items[i], out);
+    if (is_grouped) {
+        print_findings(asked, outcome, true, out);
     }
     print_runs(asked, outcome, is_grouped ? "unknown" : NULL, out);
     if (findings != NULL) {
         print_accepted(findings, gap, out);
         fputs(findings->may_be_fixed && findings->unmatched_count > 0 ? gap : "", out);
-        text_known_bugs(outcome, out);
         text_unmatched(outcome, out);
     }
 }

@@ -11,14 +11,12 @@
 
 void text_findings(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
                    FILE *out);
-/* For the default summary: one run for each kind of failure, the unexpected ones first. */
+/* For the default summary: one run for each kind of failure, that of the headline first. */
 void text_failures(const struct asked *asked, const struct outcome *outcome, FILE *out);
 /* True if the default summary can omit this threshold's claim. The table of a decided sweep marks
  * every crossing, so each threshold needs only one run to replay: the answer's, or else the first.
  */
 bool text_is_repetition(const struct outcome *outcome, const struct outcome_claim *claim);
-/* Names the known bugs that spoiled runs, and all others if the campaign did not pass. */
-void text_known_bugs(const struct outcome *outcome, FILE *out);
 /* The warnings about known bugs that no run showed. */
 void text_unmatched(const struct outcome *outcome, FILE *out);
 

@@ -7,7 +7,6 @@
 #include "analysis/figures/gate.h"
 #include "reports/text/layout.h"
 #include "reports/text/text.h"
-#include "sim/base/units.h"
 
 #include <math.h>
 
@@ -80,62 +79,6 @@ static bool print_verdicts(struct results *results, const struct asked *asked,
     return is_fine;
 }
 
-static void print_extended_probes(const struct asked *asked, const struct outcome *outcome,
-                                  FILE *out)
-{
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        const struct outcome_cell *cell = &outcome->cells[i];
-        char from[32];
-        char to[32];
-        if (cell->arms.extended == 0) {
-            continue;
-        }
-        units_format_duration(asked->cells[i].spec->metastability.probe_ns, from, sizeof(from));
-        fprintf(out,
-                "    The mitigation was extended from %s to at most %s in %lld of %lld runs%s%s.\n",
-                from, units_format_duration(cell->arms.probe_ns, to, sizeof(to)),
-                (long long)cell->arms.extended, (long long)cell->runs,
-                cell->name[0] != '\0' ? " with " : "", cell->name);
-    }
-}
-
-/* Does every cell have the same sequential test? A sweep may be over gates. */
-static bool is_one_gate(const struct asked *asked)
-{
-    const struct sprt first = gate_test(asked->cells[0].spec);
-    for (uint32_t i = 1; i < asked->cell_count; i++) {
-        const struct sprt test = gate_test(asked->cells[i].spec);
-        if (test.p0 != first.p0 || test.p1 != first.p1 || test.alpha != first.alpha ||
-            asked->cells[i].spec->metastability.has_gate !=
-                asked->cells[0].spec->metastability.has_gate) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static void explain_gate(const struct asked *asked, FILE *out)
-{
-    const struct run_spec *spec = asked->cells[0].spec;
-    const struct sprt test = gate_test(spec);
-    if (!is_one_gate(asked)) {
-        fputs("    The gate is a sequential test (SPRT) with each configuration's own "
-              "metastability.gate.\n",
-              out);
-        return;
-    }
-    fprintf(
-        out,
-        "    The column 'gate' shows the result of a sequential statistical test (SPRT).\n"
-        "    The test accepts the system if its probability of no recovery is %.4g%% or less.\n"
-        "    The test rejects the system if that probability is %.4g%% or more.\n"
-        "    The test's risk of a wrong decision is %.4g%%.\n    %s\n",
-        100 * test.p0, 100 * test.p1, 100 * test.alpha,
-        spec->metastability.has_gate
-            ? "This test decides the verdict of each configuration that is expected to recover."
-            : "A rejection affects the exit status only if the scenario sets metastability.gate.");
-}
-
 static void print_probabilities(const struct asked *asked, const struct outcome *outcome, FILE *out)
 {
     struct layout layout;
@@ -143,6 +86,7 @@ static void print_probabilities(const struct asked *asked, const struct outcome 
     layout_column(&layout, LAYOUT_NUMBER, "estimate");
     layout_column(&layout, LAYOUT_WORD, "95% CI");
     layout_column(&layout, LAYOUT_WORD, "gate");
+    layout_column(&layout, LAYOUT_PHRASE, "its sequential test");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
         if (!isnan(cell->stuck.value)) {
@@ -151,13 +95,15 @@ static void print_probabilities(const struct asked *asked, const struct outcome 
             layout_value(&layout, "%.1f%% to %.1f%%", 100 * cell->stuck.low,
                          100 * cell->stuck.high);
             layout_value(&layout, "%s", cell->arms.gate);
+            const struct run_spec *spec = asked->cells[i].spec;
+            const struct sprt test = gate_test(spec);
+            layout_value(&layout, "%.4g%% against %.4g%%, risk %.4g%%%s", 100 * test.p0,
+                         100 * test.p1, 100 * test.alpha,
+                         spec->metastability.has_gate ? ""
+                                                      : "; advisory without metastability.gate");
         }
     }
-    const bool has_rows = layout.notes.count > 0;
     layout_finish(&layout, out);
-    if (has_rows) {
-        explain_gate(asked, out);
-    }
 }
 
 bool text_recovery(struct results *results, const struct asked *asked,
@@ -174,7 +120,6 @@ bool text_recovery(struct results *results, const struct asked *asked,
           "    Goodput is the rate of timely successes, relative to a run without the trigger.\n"
           "    Wasted work is work on requests whose client has stopped waiting.\n",
           out);
-    print_extended_probes(asked, outcome, out);
     print_probabilities(asked, outcome, out);
     return true;
 }

@@ -16,14 +16,15 @@
 #include "reports/text/text.h"
 #include "reports/text/unmet.h"
 
-#define PASS_LINES    30
-#define FAILURE_LINES 45
+#define PASS_LINES    40
+#define FAILURE_LINES 50
 /* The command prints a title of up to two lines, two notes on runs that it did not make, a hint
  * about boots, the place of the results, and the verdict. */
 #define COMMAND_LINES 7
 #define CAUSE_LINES   3
 #define HINT_LINES    2
 #define LIST_MAX      5
+#define KINDS_WANTED  3
 #define ROWS_WANTED   4
 #define ROWS_MAX      24
 
@@ -35,6 +36,16 @@ static FILE *add_list(struct screen *screen, const char *heading, enum rank rank
                                                       .rank = rank,
                                                       .entries_wanted = 1,
                                                       .entries_max = LIST_MAX});
+}
+
+static FILE *add_whole(struct screen *screen, bool is_paragraph)
+{
+    return screen_add(screen, (struct screen_section){.heading = "",
+                                                      .is_paragraph = is_paragraph,
+                                                      .is_whole = true,
+                                                      .rank = RANK_ANSWER,
+                                                      .entries_wanted = 1,
+                                                      .entries_max = 1});
 }
 
 /* The causes belong to the answer, so the screen grows with them. Returns about their lines. */
@@ -78,7 +89,10 @@ static void add_reasons(struct screen *screen, const struct asked *asked,
     const enum rank rank = outcome->status == EXIT_HELD ? RANK_OTHER : RANK_REASON;
     text_decompositions(asked, outcome, true, add_list(screen, "", RANK_REASON));
     text_claims(asked, outcome, TEXT_FAILED, add_list(screen, "FAILED", rank));
-    text_failures(asked, outcome, add_list(screen, NULL, RANK_REASON));
+    text_failures(asked, outcome,
+                  screen_add(screen, (struct screen_section){.rank = RANK_REASON,
+                                                             .entries_wanted = KINDS_WANTED,
+                                                             .entries_max = LIST_MAX}));
     text_claims(asked, outcome, TEXT_BASELINE,
                 screen_add(screen, (struct screen_section){.rank = RANK_REASON,
                                                            .entries_wanted = ROWS_WANTED,
@@ -109,7 +123,6 @@ static bool add_warnings(struct screen *screen, struct results *results, const s
                                                            .rank = RANK_WARNING,
                                                            .entries_wanted = LIST_MAX,
                                                            .entries_max = ROWS_MAX});
-    text_known_bugs(outcome, out);
     text_warnings(outcome, out);
     text_reach_warning(outcome, out);
     text_software(outcome, true, out);
@@ -137,22 +150,14 @@ static bool write_screen(struct results *results, const struct asked *asked,
 {
     struct screen screen;
     screen_init(&screen);
-    fprintf(screen_add(&screen, (struct screen_section){.heading = "",
-                                                        .is_paragraph = true,
-                                                        .is_whole = true,
-                                                        .rank = RANK_ANSWER,
-                                                        .entries_wanted = 1,
-                                                        .entries_max = 1}),
-            "%s", outcome->answer.text);
-    const uint32_t cause_lines = add_causes(&screen, outcome);
+    fputs(outcome->answer.headline, add_whole(&screen, true));
     const uint32_t outage_lines = add_outages(&screen, outcome);
     if (outage_lines == 0) {
-        text_question(outcome, screen_add(&screen, (struct screen_section){.heading = "",
-                                                                           .is_whole = true,
-                                                                           .rank = RANK_ANSWER,
-                                                                           .entries_wanted = 1,
-                                                                           .entries_max = 1}));
+        text_question(outcome, add_whole(&screen, false));
     }
+    text_rows(outcome, add_whole(&screen, false));
+    fputs(outcome->answer.notes, add_whole(&screen, true));
+    const uint32_t cause_lines = add_causes(&screen, outcome);
     text_service_notes(outcome, screen_add(&screen, (struct screen_section){.heading = "",
                                                                             .rank = RANK_REASON,
                                                                             .entries_wanted = 2,
@@ -160,7 +165,7 @@ static bool write_screen(struct results *results, const struct asked *asked,
     struct arena headings;
     arena_init(&headings);
     add_reasons(&screen, asked, outcome, &headings);
-    text_tested(outcome,
+    text_tested(outcome, true,
                 screen_add(&screen, (struct screen_section){.rank = RANK_TESTED,
                                                             .entries_wanted = TESTED_LINES_MAX,
                                                             .entries_max = TESTED_LINES_MAX}));

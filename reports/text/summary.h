@@ -10,7 +10,7 @@
 
 enum summary_length {
     /* The answer, what did not pass, and what was tested. With the lines that the command adds, a
-     * pass has at most 30 lines, and any other verdict 45. The rows and notes of an outage test
+     * pass has at most 40 lines, and any other verdict 50. The rows and notes of an outage test
      * are added to that. */
     SUMMARY_SCREEN,
     SUMMARY_QUIET,   /* all that did not pass, and warnings */

@@ -12,10 +12,12 @@
 #include "reports/text/layout.h"
 #include "reports/text/percent.h"
 #include "reports/text/text.h"
+#include "reports/text/wrap.h"
 
 #include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 static void add_share(struct text *out, const struct table_column *column, double share)
 {
@@ -181,14 +183,38 @@ void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out)
     }
 }
 
-void text_tested(const struct outcome *outcome, FILE *out)
+void text_rows(const struct outcome *outcome, FILE *out)
+{
+    struct arena arena;
+    arena_init(&arena);
+    const int width = outcome->answer.rows[TOPIC_KNOWN_BUGS] != NULL ? 14 : 12;
+    const char *before = "\n";
+    for (enum outcome_topic topic = 0; topic < TOPIC_COUNT; topic++) {
+        const char *text = outcome_row_text(outcome, topic, text_has_symbols(), &arena);
+        if (text != NULL) {
+            fprintf(out, "%s  %-*s", before, width - 2, outcome_topic_name(topic));
+            wrap_hanging(out, (size_t)width, text);
+            before = "";
+        }
+    }
+    arena_release(&arena);
+}
+
+void text_tested(const struct outcome *outcome, bool is_brief, FILE *out)
 {
     const struct outcome_tested *tested = outcome->tested;
     struct arena arena;
     arena_init(&arena);
+    const char *heading = "\n  TESTED\n";
     for (uint32_t i = 0; tested != NULL && i < tested->line_count; i++) {
-        fprintf(out, "%s    %s: %s\n", i == 0 ? "\n  TESTED\n" : "", tested->lines[i].topic,
-                arena_one_line(&arena, tested->lines[i].text));
+        const char *topic = tested->lines[i].topic;
+        const bool has_row = outcome->answer.rows[TOPIC_FAULTS] != NULL &&
+                             (strcmp(topic, "requests") == 0 || strcmp(topic, "faults") == 0);
+        if (!is_brief || !has_row) {
+            fprintf(out, "%s    %s: %s\n", heading, topic,
+                    arena_one_line(&arena, tested->lines[i].text));
+            heading = "";
+        }
     }
     arena_release(&arena);
 }
@@ -236,9 +262,7 @@ void text_question(const struct outcome *outcome, FILE *out)
     }
     layout_finish(&layout, out);
     if (table.omitted > 0) {
-        fprintf(out,
-                "    Repeated results are left out first. The other %u rows are in --details.\n",
-                table.omitted);
+        fprintf(out, "    The other %u rows are in --details and in JSON.\n", table.omitted);
     }
     if (outcome->downtime_count > 0) {
         fprintf(out, "    %s\n", arena_one_line(&arena, question->assumptions));

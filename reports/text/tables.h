@@ -15,8 +15,10 @@ void text_outages(const struct outcome *outcome, FILE *out);
 void text_outage_notes(const struct outcome *outcome, FILE *out);
 /* One sentence for each distinct cause of a failed case. */
 void text_causes(const struct outcome *outcome, FILE *out);
-/* Prints the section TESTED, if anything was observed. */
-void text_tested(const struct outcome *outcome, FILE *out);
+/* The rows of the answer, already wrapped. */
+void text_rows(const struct outcome *outcome, FILE *out);
+/* Prints the section TESTED, if anything was observed. `is_brief` omits what the rows have. */
+void text_tested(const struct outcome *outcome, bool is_brief, FILE *out);
 /* The table of the figures that answer the question, with the assumptions of an estimate. */
 void text_question(const struct outcome *outcome, FILE *out);
 

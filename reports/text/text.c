@@ -14,7 +14,6 @@
 #include "reports/text/decompose.h"
 #include "reports/text/estimate.h"
 #include "reports/text/findings.h"
-#include "reports/text/grid.h"
 #include "reports/text/layout.h"
 #include "reports/text/percent.h"
 #include "reports/text/reach.h"
@@ -105,6 +104,14 @@ static void print_probe(const struct page *page, const struct outcome_check *che
     }
 }
 
+/* With `mayLoseWrites`, only the run without an episode has this check. */
+static bool is_counted_loss(const struct page *page, const struct outcome_check *check)
+{
+    const struct run_spec *spec = page->asked->cells[0].spec;
+    return asked_has_episodes(spec) && spec->fleet.episodes.tolerates_loss &&
+           check->violated == 0 && strcmp(check->name, SPEC_LOST_WRITES_CHECK) == 0;
+}
+
 static void print_counts(const struct page *page, const struct outcome_check *check)
 {
     /* A model's own invariant has counts only for the runs that violate it. */
@@ -138,7 +145,9 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
                 page->outcome->cell_count);
     }
     const struct check_phrases *phrases = stale_reads_phrases(page->outcome, check->name);
-    if (check->is_partial) {
+    if (is_counted_loss(page, check)) {
+        fputs(", which had no failure: the episodes count the losses instead", page->out);
+    } else if (check->is_partial) {
         fputs(": " PARTIAL_RECOVERY_PHRASE, page->out);
     } else if (phrases != NULL && !check_has(check->name, CHECK_NEVER | CHECK_OF_ARMS) &&
                check->known == 0 && check->unknown == 0 && check->idle == 0) {
@@ -151,7 +160,8 @@ static void print_check(const struct page *page, const struct outcome_check *che
 {
     const bool is_withdrawn = standing_is_withdrawn(check->standing);
     const bool is_bad = check->violated > 0 && !is_withdrawn;
-    const bool is_open = is_withdrawn || check->unknown > 0 || check->runs == 0 || check->idle > 0;
+    const bool is_open = is_withdrawn || check->unknown > 0 || check->runs == 0 ||
+                         check->idle > 0 || (!page->is_quiet && is_counted_loss(page, check));
     const enum mark result = is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD;
     /* The answer and the failed runs have told it. */
     const bool is_told = page->is_brief && is_bad && page->outcome->failing > 0;
@@ -190,15 +200,12 @@ static void print_checks(const struct page *page)
             has_workload = true;
         }
     }
-    if (spec->check_count == 0 && spec->metastability.is_asked && !page->is_quiet) {
-        fputs("    This scenario tests only whether the system recovers. It has no other checks.\n",
-              page->out);
-    } else if (spec->check_count == 0 && page->outcome->check_count == 0 && !has_workload &&
-               !page->is_quiet) {
-        fputs("    No checks are configured. `squall list checks` shows the available ones.\n",
-              page->out);
-    } else if (page->outcome->check_count == 0 && !has_workload) {
-        fputs("    No check was evaluated.\n", page->out);
+    if (page->outcome->check_count == 0 && !has_workload) {
+        fputs(
+            spec->check_count > 0
+                ? "    No check was evaluated.\n"
+                : "    No checks are configured. `squall list checks` shows the available ones.\n",
+            page->out);
     }
     for (uint32_t i = 0; i < page->outcome->check_count; i++) {
         const struct outcome_check *check = &page->outcome->checks[i];
@@ -304,6 +311,9 @@ static void print_cells(const struct page *page)
     }
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(&layout, &outcome->cells[i], shown);
+        if (outcome->cells[i].because[0] != '\0') {
+            layout_note(&layout, arena_one_line(&layout.arena, outcome->cells[i].because));
+        }
     }
     layout_finish(&layout, page->out);
     for (uint32_t i = 0; i < ARRAY_COUNT(notes); i++) {
@@ -313,96 +323,7 @@ static void print_cells(const struct page *page)
     }
 }
 
-/* --------------------------------------------------------------------------- verdicts as a grid */
-
-/* "stable 5", or "stable 3, metastable 2": the most frequent first, then by name. */
-static void list_verdicts(const struct outcome_arms *arms, struct text *text)
-{
-    static const uint32_t by_name[] = {OUTCOME_DEGRADED, OUTCOME_METASTABLE, OUTCOME_PERMANENT,
-                                       OUTCOME_STABLE,   OUTCOME_UNDECIDED,  OUTCOME_UNSTABLE};
-    bool is_said[OUTCOME_VERDICT_COUNT] = {false};
-    for (uint32_t round = 0; round < OUTCOME_VERDICT_COUNT; round++) {
-        uint32_t most = OUTCOME_VERDICT_COUNT;
-        for (uint32_t i = 0; i < OUTCOME_VERDICT_COUNT; i++) {
-            if (!is_said[i] && arms->verdicts[by_name[i]] > 0 &&
-                (most == OUTCOME_VERDICT_COUNT ||
-                 arms->verdicts[by_name[i]] > arms->verdicts[by_name[most]])) {
-                most = i;
-            }
-        }
-        if (most == OUTCOME_VERDICT_COUNT) {
-            return;
-        }
-        is_said[most] = true;
-        text_printf(text, "%s%s %lld", text->length > 0 ? ", " : "",
-                    outcome_verdict_name(by_name[most]), (long long)arms->verdicts[by_name[most]]);
-    }
-}
-
-#define TABLE_COLUMNS_MAX 12
-
-/* The scenario's explanations of a row's verdicts, if it has any. */
-static void add_because(const struct page *page, const struct grid *grid, uint32_t row,
-                        struct layout *layout)
-{
-    struct text columns;
-    text_init(&columns);
-    const char *because = NULL;
-    for (uint32_t i = 0;
-         (because = grid_because(grid, page->outcome->cells, row, i, &columns)) != NULL; i++) {
-        layout_note(layout, arena_printf(&layout->arena, "%s%s%s", text_of(&columns),
-                                         columns.length > 0 ? ": " : "", because));
-    }
-    text_release(&columns);
-}
-
-static void print_table(const struct page *page, const char *title, const struct text *texts,
-                        const struct grid *grid)
-{
-    const struct outcome_cell *cells = page->outcome->cells;
-    struct layout layout;
-    layout_init(&layout, title);
-    for (uint32_t i = 0; i < grid->columns; i++) {
-        layout_column(&layout, LAYOUT_WORD, grid_column(grid, cells[i].label));
-    }
-    for (uint32_t row = 0; row < grid->rows; row++) {
-        const uint32_t first = row * grid->columns;
-        const char *label = cells[first].label;
-        layout_row(&layout, arena_printf(&layout.arena, "%.*s",
-                                         (int)(grid_column(grid, label) - label) - 1, label));
-        for (uint32_t i = 0; i < grid->columns; i++) {
-            const struct text *text = &texts[first + i];
-            layout_value(&layout, "%s", text->length > 0 ? text_of(text) : "-");
-        }
-        add_because(page, grid, row, &layout);
-    }
-    layout_finish(&layout, page->out);
-}
-
-/* Prints nothing unless the sweep is a grid of recovery tests. */
-static void print_verdict_table(const struct page *page)
-{
-    const uint32_t count = page->outcome->cell_count;
-    struct grid grid;
-    if (page->is_quiet || !page->asked->cells[0].spec->metastability.is_asked ||
-        !grid_find(page->outcome->cells, count, &grid) || grid.columns > TABLE_COLUMNS_MAX) {
-        return;
-    }
-    struct text *texts = calloc(count, sizeof(*texts));
-    ASSERT(texts != NULL);
-    for (uint32_t i = 0; i < count; i++) {
-        const struct outcome_arms *arms = &page->outcome->cells[i].arms;
-        list_verdicts(arms, &texts[i]);
-        if (standing_is_withdrawn(arms->standing)) {
-            text_printf(&texts[i], STANDING_MARK, arms->standing.doubt);
-        }
-    }
-    print_table(page, "RUNS BY VERDICT", texts, &grid);
-    for (uint32_t i = 0; i < count; i++) {
-        text_release(&texts[i]);
-    }
-    free(texts);
-}
+/* --------------------------------------------------------------------------------- crash points */
 
 /* Adds "survived all 400", or "lost 12, detected 3 of 400". */
 static void add_images(const struct outcome_images *images, struct text *text)
@@ -424,38 +345,24 @@ static void add_images(const struct outcome_images *images, struct text *text)
 /* Prints the results of a crash after each I/O, if the scenario tests that. */
 static void print_crashes(const struct page *page)
 {
-    static const char title[] = "CRASH AFTER EVERY I/O";
-    const struct outcome_cell *cells = page->outcome->cells;
-    const uint32_t count = page->outcome->cell_count;
-    struct grid grid;
     if (page->is_quiet || page->outcome->images == NULL) {
         return;
     }
-    struct text *texts = calloc(count, sizeof(*texts));
-    ASSERT(texts != NULL);
-    for (uint32_t i = 0; i < count; i++) {
-        add_images(&page->outcome->images[i], &texts[i]);
+    struct layout layout;
+    layout_init(&layout, "CRASH AFTER EVERY I/O");
+    layout_column(&layout, LAYOUT_WORD, "disk images");
+    for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
+        struct text text;
+        text_init(&text);
+        add_images(&page->outcome->images[i], &text);
+        layout_row(&layout, text_cell_name(&page->outcome->cells[i], &layout.arena));
+        layout_value(&layout, "%s", text_finish(&text, &layout.arena));
     }
-    if (grid_find(cells, count, &grid) && grid.columns <= TABLE_COLUMNS_MAX) {
-        print_table(page, title, texts, &grid);
-    } else {
-        struct layout layout;
-        layout_init(&layout, title);
-        layout_column(&layout, LAYOUT_WORD, "disk images");
-        for (uint32_t i = 0; i < count; i++) {
-            layout_row(&layout, text_cell_name(&cells[i], &layout.arena));
-            layout_value(&layout, "%s", text_of(&texts[i]));
-        }
-        layout_finish(&layout, page->out);
-    }
+    layout_finish(&layout, page->out);
     fputs("    Counts are disk images. lost: acknowledged data is missing, and the store "
           "reports no error.\n    detected: the store reports corruption. crashed: the process "
           "dies during recovery.\n",
           page->out);
-    for (uint32_t i = 0; i < count; i++) {
-        text_release(&texts[i]);
-    }
-    free(texts);
 }
 
 /* ------------------------------------------------------------------------------------------------
@@ -561,6 +468,18 @@ static void print_effects(const struct page *page)
     }
 }
 
+/* A sweep that turns a load off in some configurations does so on purpose. */
+static bool is_turned_off(const struct asked *asked, const struct outcome_claim *claim)
+{
+    const struct run_spec *spec = asked->cells[claim->cell == OUTCOME_WHOLE ? 0 : claim->cell].spec;
+    bool is_off = false;
+    for (uint32_t i = 0; i < spec->load_count && claim->kind == OUTCOME_LOAD; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        is_off |= load->executor == SPEC_CONSTANT_ARRIVAL_RATE && load->rate_per_1000s == 0;
+    }
+    return is_off && asked->cell_count > 1;
+}
+
 /* Prints the faults and loads without effect, even if they do not affect the exit status. */
 static void print_faults(const struct page *page)
 {
@@ -571,10 +490,7 @@ static void print_faults(const struct page *page)
         const bool has_room = page->is_brief ? page->asked->cells[0].spec->outage == NULL ||
                                                    !text_glob(SPEC_MIX_PREFIX "*", claim->name)
                                              : !page->is_quiet;
-        /* A sweep that turns a load off in some configurations does so on purpose. */
-        const bool is_control = page->is_brief && claim->kind == OUTCOME_LOAD &&
-                                claim->cell != OUTCOME_WHOLE &&
-                                strstr(page->outcome->cells[claim->cell].label, "rate=0/s") != NULL;
+        const bool is_control = page->is_brief && is_turned_off(page->asked, claim);
         const bool is_worth =
             claim->status != EXIT_HELD || (claim->is_open && has_room && !is_control);
         if ((claim->kind != OUTCOME_FAULT && claim->kind != OUTCOME_LOAD) || !is_worth) {
@@ -749,7 +665,6 @@ static bool print_sections(const struct page *page, struct results *results, str
     if (!is_quiet && !text_recovery(results, asked, outcome, out, err)) {
         return false;
     }
-    print_verdict_table(page);
     print_crashes(page);
     if (!print_tables(page, results, err)) {
         return false;
@@ -760,7 +675,7 @@ static bool print_sections(const struct page *page, struct results *results, str
     print_faults(page);
     text_unmet(outcome, is_quiet, out);
     if (!is_quiet) {
-        text_tested(outcome, out);
+        text_tested(outcome, false, out);
     }
     print_baseline(page);
     text_software(outcome, is_quiet, out);
@@ -790,8 +705,14 @@ bool text_write(struct results *results, const struct asked *asked, const struct
     const bool is_fine = print_sections(&page, results, err);
     const int closed = fclose(memory);
     ASSERT(closed == 0);
-    if (!is_quiet || outcome->status != EXIT_HELD || outcome->answer.remark[0] != '\0') {
-        fputs(is_quiet ? "" : "\n", out);
+    if (!is_quiet) {
+        fputc('\n', out);
+        wrap_paragraph(out, 2, outcome->answer.text);
+        if (outcome->answer.rows[TOPIC_FAULTS] != NULL) { /* other sweeps have their own sections */
+            text_question(outcome, out);
+        }
+        text_rows(outcome, out);
+    } else if (outcome->status != EXIT_HELD || outcome->answer.remark[0] != '\0') {
         wrap_paragraph(out, 2, outcome->answer.text);
     }
     wrap_print(out, sections);

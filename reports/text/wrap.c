@@ -125,9 +125,14 @@ void wrap_printf(FILE *out, const char *format, ...)
     free(lines);
 }
 
+void wrap_hanging(FILE *out, size_t column, const char *text)
+{
+    print_words(out, text, column, column);
+    fputc('\n', out);
+}
+
 void wrap_paragraph(FILE *out, size_t indent, const char *text)
 {
     fprintf(out, "%*s", (int)indent, "");
-    print_words(out, text, indent, indent);
-    fputc('\n', out);
+    wrap_hanging(out, indent, text);
 }

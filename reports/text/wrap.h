@@ -22,6 +22,8 @@ bool wrap_is_command(const char *line);
  * a dotted leader. */
 void wrap_print(FILE *out, const char *lines);
 void wrap_printf(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Continues a line that has reached this column, and indents further lines as far. */
+void wrap_hanging(FILE *out, size_t column, const char *text);
 /* Prints a paragraph in which every line has the same indentation. */
 void wrap_paragraph(FILE *out, size_t indent, const char *text);
 

@@ -28,6 +28,7 @@ struct order {
     uint16_t may_tell;       /* likewise, for a few orders, whose repetition also confirms them */
     uint16_t told_threshold; /* else to the crossing of this threshold: its index + 1; 0: none */
     uint16_t repetition;     /* of a told run (run/repetition.h) */
+    uint64_t told_check;     /* the hash of a violated check, which replaces the first; 0: none */
     uint64_t recording_size; /* the bytes that follow the order; the pool knows */
     enum order_part part;
     struct episode_id episode; /* of ORDER_EPISODE, whose result is its record */

@@ -230,7 +230,7 @@ mask()
 # no_numbers: a filter for snapshots of runs whose figures depend on the host's SQLite, libraft or programs.
 no_numbers()
 {
-    sed -E -e "s|$work|WORK|g" \
+    sed -E -e "s|$work|WORK|g; s/(▁|▂|▃|▄|▅|▆|▇|█)+/CHART/" \
         -e 's/\b0x[0-9a-f]+/SEED/g; s/\b[0-9a-f]{16}\b/DIGEST/g; s/\b[0-9]+([.,][0-9]+)*(e[-+]?[0-9]+)?/N/g; s/([^ ])  +/\1  /g'
 }
 
@@ -249,7 +249,7 @@ answer()
 # answer_and_table: a filter for a summary. It omits the failures' messages and the warnings, which depend on the host.
 answer_and_table()
 {
-    awk -v RS= 'seen == 1 || (seen == 2 && !/^  (FAILED|(NOT )?TESTED)/); seen || / × / { seen++ }
+    awk -v RS= 'seen >= 1 && seen <= 4 && !/^  (FAILED|UNDECIDED|(NOT )?TESTED|warning)|squall re|--details/; seen || / × / { seen++ }
         END { sub(/.*\n/, ""); print }' | no_numbers
 }
 

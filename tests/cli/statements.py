@@ -116,7 +116,7 @@ def check_range(outcome, truths, scenario):
     assert set(re.findall(r'\d+[mu]s', answer['decision'])) == {
         outcome['cells'][cells[i]]['label'].split('=')[1] for i in inner or (first, last)}
     if inner:
-        assert [statement['figure']['cell'] for statement in answer['statements']] == [
+        assert [statement['figure']['cell'] for statement in answer['statements'] if statement['kind'] == 'value'] == [
             cells[i] for i in (first - 1, last + 1) if 0 <= i < len(cells)]
 
 
@@ -124,17 +124,19 @@ def check_statement(statement, truths, scenario, text):
     kind, figure = statement['kind'], statement['figure']
     value = truths[key_of(figure)]
     if kind in ('least', 'most'):
-        assert value == (min if kind == 'least' else max)(truths.values())
-        assert figure['position'] in text or list(truths.values()).count(value) > 1
+        assert value is None or math.isclose(value, (min if kind == 'least' else max)(truths.values()), rel_tol=1e-9)
     elif kind == 'more':
         assert value > truths[key_of(statement['other'])]
     elif kind == 'factor':
         assert math.isclose(float(statement['name']), value / truths[key_of(statement['other'])], rel_tol=0.05)
-        assert f'{statement["name"]} times ' in text
     elif kind == 'mitigation':
         assert value is None and statement['name'] == scenario['metastability']['probe']['kind']
+    elif kind == 'open':
+        assert math.isclose(value, truths[key_of(statement['other'])], rel_tol=0.5)
+    elif kind in ('recovered-after', 'main-cause'):
+        assert value is not None
     else:
-        assert kind in ('value', 'recovered-after') and value is not None
+        assert kind == 'value' and value is not None
         assert figure['text'] in text or value < 1e-3
 
 
@@ -160,9 +162,9 @@ def main(kind, seed):
     assert len(truths) == services * math.prod(
         len(values) for key, values in scenario['sweep'].items() if 'estimator' not in key)
     kinds = [statement['kind'] for statement in answer['statements']]
-    assert kinds or answer['decision']
+    assert kinds
     for statement in answer['statements']:
-        check_statement(statement, truths, scenario, answer['text'])
+        check_statement(statement, truths, scenario, answer['headline'])
     if kind == 'curve' and len(scenario['sweep']['availability.repair.mean']) == 1:
         values = list(truths.values())
         assert kinds.count('more') == sum(after > before for before, after in zip(values, values[1:]))

@@ -16,8 +16,9 @@ WIDTH = 100
 def faults(summary, outcome):
     answer = outcome['answer']
     paragraphs = summary.split('\n\n')
-    start = next((i for i, text in enumerate(paragraphs) if text.split() == answer['text'].split()), None)
-    if start is None:
+    start = next((i for i, text in enumerate(paragraphs) if text.split() == answer['headline'].split()), None)
+    notes = answer['text'][len(answer['headline']):].split()
+    if start is None or (notes and notes not in [text.split() for text in paragraphs]):
         yield 'the answer is not whole'
         return
     if re.search(r' \.\.\.$', summary, re.M):

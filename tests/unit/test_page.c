@@ -4,7 +4,6 @@
 #include "tests/unit/harness.h"
 #include "tests/unit/snapshot.h"
 
-#include "analysis/answer/chart_facts.h"
 #include "reports/html/page.h"
 #include "sim/base/base.h"
 
@@ -136,7 +135,11 @@ static void judge(struct judged *judged, int status)
     judged->outcome = (struct outcome){
         .scenario = "s",
         .summary = "",
-        .answer = {.text = "The answer.", .cell = OUTCOME_WHOLE, .remark = ""},
+        .answer = {.headline = "The answer.",
+                   .notes = "",
+                   .text = "The answer.",
+                   .cell = OUTCOME_WHOLE,
+                   .remark = ""},
         .seeds = "1..20",
         .unanswered = "",
         .conflicts = "",
@@ -225,7 +228,7 @@ TEST(page, shows_texts_of_users_as_texts)
     judged.cells[1].name = judged.cells[1].plain_name = HOSTILE;
     judged.outcome.seeds = HOSTILE;
     judged.outcome.summary = HOSTILE;
-    judged.outcome.answer.text = HOSTILE;
+    judged.outcome.answer.headline = HOSTILE;
     judged.outcome.answer.remark = HOSTILE;
     judged.outcome.checks = &check;
     judged.outcome.check_count = 1;
@@ -247,32 +250,16 @@ TEST(page, heads_an_expected_or_known_failure_with_the_failure)
     for (uint32_t is_known = 0; is_known < 2; is_known++) {
         struct stage stage;
         struct judged judged;
-        struct outcome_check check = {.name = "queue", .known = is_known};
         stage_open(&stage);
         judge(&judged, EXIT_HELD);
-        judged.outcome.answer.text = "Jobs were lost. The control lost none.";
+        judged.outcome.answer.headline = "Jobs were lost.";
+        judged.outcome.answer.rows[TOPIC_KNOWN_BUGS] = is_known ? "queue" : NULL;
         judged.outcome.has_expected_failure = !is_known;
-        judged.outcome.checks = &check;
-        judged.outcome.check_count = 1;
         stage.page.outcome = &judged.outcome;
         CHECK(section_finding(&stage.page, NULL));
         CHECK(shows(&stage, "<div class=\"outcome bad\"><p class=\"finding\">Jobs were lost.</p>"));
         CHECK(!shows(&stage, "PASS"));
         stage_close(&stage);
-    }
-}
-
-TEST(page, ends_the_finding_at_the_first_full_stop_outside_quotes)
-{
-    static const char *const rows[][2] = {{"Up to 0.5 s passes.", " nodes=3 fails."},
-                                          {"With 'approx. 5', n1's log is lost.", " It's 'bad'."},
-                                          {"'Bob's v. 2' has `a. b`.", " More."},
-                                          {"The nodes' logs differ.", " With 'a', they agree."},
-                                          {"One sentence.", ""}};
-    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
-        char answer[100];
-        (void)snprintf(answer, sizeof(answer), "%s%s", rows[i][0], rows[i][1]);
-        CHECK_EQUAL(chart_finding_length(answer), strlen(rows[i][0]));
     }
 }
 

@@ -104,9 +104,6 @@ static void add_note(void *context, enum part_kind kind, const char *name, const
         fact_set(noting->result, FACT_STOPPED_CALLS, name, 1);
     }
     notes_add(noting->notes, note_kind, SQ_NODE_NONE, name, text);
-    if (kind == PART_UNTESTED_LOAD && noting->result->recovery_ns == RESULT_RECOVERY_NEVER) {
-        fact_set(noting->result, FACT_UNRECOVERED, "", 1);
-    }
 }
 
 static void observe_recovery(struct world *world, struct run_result *result)
@@ -188,7 +185,6 @@ static void clear_outages(const struct spec_load *load, struct run_result *resul
             result_remove_metric(result, metric);
         }
     }
-    fact_set(result, FACT_UNRECOVERED, "", 0);
 }
 
 void observations_clear_outages(const struct run_spec *spec, const struct run_result *longer,

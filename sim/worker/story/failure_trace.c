@@ -6,6 +6,7 @@
  * saves the first repetition (order.may_tell). */
 #include "sim/worker/story/failure_trace.h"
 
+#include "analysis/evaluate/evaluate.h"
 #include "analysis/fleet/episode_choice.h"
 #include "analysis/figures/crossing.h"
 #include "analysis/results/recording_rows.h"
@@ -312,38 +313,6 @@ static bool has_story(const struct teller *teller, const struct outcome_failure 
                              results_run_id(teller->results, cell_id, failure->seed));
 }
 
-/* Stories that the workers have already told count, but the first failure always gets one. */
-static void choose(struct teller *teller)
-{
-    uint32_t room = FAILURE_TRACE_TOLD;
-    for (uint32_t i = 0; i < teller->outcome->failure_count && room > 0; i++) {
-        room -= is_new(teller, i) && has_story(teller, &teller->outcome->failures[i]) ? 1 : 0;
-    }
-    for (uint32_t i = 0; i < teller->outcome->failure_count && (i == 0 || teller->count < room);
-         i++) {
-        const struct outcome_failure *failure = &teller->outcome->failures[i];
-        struct order order = {.seed = failure->seed, .is_told = true};
-        struct episode_choice choice = {0};
-        const int64_t run_id = results_run_id(
-            teller->results, teller->outcome->cells[failure->cell].id, failure->seed);
-        teller->is_failed |= !episode_choose(teller->results, run_id, NULL, &choice, teller->err);
-        order.episode = (struct episode_id){EPISODE_MAIN, .seed = failure->seed};
-        order.part = choice.label[0] != '\0' && episodes_parse(choice.label, &order.episode.class_,
-                                                               &order.episode.number)
-                         ? ORDER_EPISODE
-                         : ORDER_WITHOUT_EPISODES;
-        /* The verdict of several arms has no story. */
-        const bool is_wanted = strcmp(failure->verdict, "fail") == 0 &&
-                               !check_has(failure->reason, CHECK_OF_ARMS) &&
-                               is_worth(teller, failure->events) && is_new(teller, i);
-        if (is_wanted && find_cell(teller, failure->cell, &order.cell) &&
-            !has_story(teller, failure)) {
-            order.seed_index = failure->cell; /* the delivery returns this index */
-            teller->orders[teller->count++] = order;
-        }
-    }
-}
-
 static bool is_ordered(const struct teller *teller, const struct order *order)
 {
     uint32_t i = 0;
@@ -352,6 +321,50 @@ static bool is_ordered(const struct teller *teller, const struct order *order)
         i++;
     }
     return i < teller->count;
+}
+
+static void order_story(struct teller *teller, const struct outcome_failure *failure)
+{
+    struct order order = {
+        .seed = failure->seed, .is_told = true, .told_check = hash_text(failure->reason)};
+    struct episode_choice choice = {0};
+    const int64_t run_id =
+        results_run_id(teller->results, teller->outcome->cells[failure->cell].id, failure->seed);
+    teller->is_failed |= !episode_choose(teller->results, run_id, episode_label_in(failure->replay),
+                                         &choice, teller->err);
+    order.episode = (struct episode_id){EPISODE_MAIN, .seed = failure->seed};
+    order.part = choice.label[0] != '\0' &&
+                         episodes_parse(choice.label, &order.episode.class_, &order.episode.number)
+                     ? ORDER_EPISODE
+                     : ORDER_WITHOUT_EPISODES;
+    /* The verdict of several arms has no story. */
+    const bool is_wanted = strcmp(failure->verdict, "fail") == 0 &&
+                           !check_has(failure->reason, CHECK_OF_ARMS) &&
+                           is_worth(teller, failure->events);
+    if (is_wanted && find_cell(teller, failure->cell, &order.cell) && !is_ordered(teller, &order)) {
+        order.seed_index = failure->cell; /* the delivery returns this index */
+        teller->orders[teller->count++] = order;
+    }
+}
+
+/* Stories that the workers have already told count, but the headline's failure always gets one. */
+static void choose(struct teller *teller)
+{
+    const struct outcome *outcome = teller->outcome;
+    const struct outcome_failure *lead = outcome->answer.failure;
+    uint32_t room = FAILURE_TRACE_TOLD;
+    for (uint32_t i = 0; i < outcome->failure_count && room > 0; i++) {
+        room -= is_new(teller, i) && has_story(teller, &outcome->failures[i]) ? 1 : 0;
+    }
+    if (lead != NULL && !outcome_has_story(outcome, teller->results, lead)) {
+        order_story(teller, lead);
+    }
+    for (uint32_t i = 0; i < outcome->failure_count; i++) {
+        const bool has_room = teller->count < room || (i == 0 && lead == NULL);
+        if (has_room && is_new(teller, i) && !has_story(teller, &outcome->failures[i])) {
+            order_story(teller, &outcome->failures[i]);
+        }
+    }
 }
 
 static bool take_events(void *context, const struct results_row *row)

@@ -45,7 +45,7 @@ END
 swept 99 curve '{system.options.serviceTime: [0.5s, 10ms, 200ms, 50ms]}'
 finding=$(top curve | sed -n 's|.*class="finding">\(.*\)\.</p>|\1|p' | python3 -c 'import html; print(html.unescape(input()))')
 # shellcheck disable=SC2016
-holds 'the headline is the start of the answer' jq -e --arg start "$finding. " '.outcomes[0].answer.text + " " | startswith($start)' "$json"
+holds 'the page begins with the headline' jq -e --arg start "$finding" '.outcomes[0].answer.headline | startswith($start)' "$json"
 expect 0 '^serviceTime=10ms serviceTime=50ms serviceTime=200ms serviceTime=0.5s$' -- column curve 5 latency
 expect 0 "^$blue $blue $orange $orange\$" -- column curve 4 latency
 line=$(sed -n 's/^set arrow from first [0-9]*,\([0-9]*\).* dashtype .*/\1/p' curve/report/plot/answer.gp)
@@ -81,10 +81,10 @@ sweep: {faults.outage.action: [wipe, kill]}
 expect: {violated: [no-lost-acked-write, linearizable], cells: [action=wipe]}
 END
 report 0 control control.yaml
-expect 0 'class="outcome bad"' '!PASS' 'class="answer">.*action=kill' 'sqlite [0-9]' 'replay .*action=wipe' '!<table' -- top control
+expect 0 'class="outcome bad"' '!PASS' 'class="finding">.*action=kill' 'sqlite [0-9]' 'replay .*action=wipe' '!<table' -- top control
 expect 0 '<table' -- cat control/report/index.html
-expect 0 '^finding story answer$' -- sh -c "sed '/class=.fold/,\$d' control/report/index.html |
-    grep -oE '\"(finding|story|answer)\">' | tr -d '\">' | xargs"
+expect 0 '^finding story rows$' -- sh -c "sed '/class=.fold/,\$d' control/report/index.html |
+    grep -oE '\"(finding|story|rows)\">' | tr -d '\">' | xargs"
 holds 'no bars say 1 of 1' test ! -e control/report/img/answer.svg
 
 # ----------------------------------------------------------------------------------------------------- warm-up

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The default summary fits on one screen: 30 lines for a pass, and 45 for any other verdict. A long table adds its rows.
+# The default summary fits on one screen: 40 lines for a pass, and 50 for any other verdict. A long table adds its rows.
 # tests/scenarios/servers.sh and soak.sh check the templates that run real programs.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -38,24 +38,24 @@ idle="faults=[$(seq -f '{name: late-%g, kind: NetworkChaos, action: loss, loss: 
 kill='faults=[{name: kill, kind: NodeChaos, action: kill, at: 500ms, duration: 100ms}]'
 
 fits 'a large sweep that passes' squall run crowded.yaml --out pass
-shows '^PASS' '^ +timeout=101ms +100%' '^ +timeout=140ms +100%' '^ +requests: ' 'squall report pass'
+shows '^PASS' '^ +timeout=101ms +100%' '^ +timeout=140ms +100%' '^  faults  ' 'squall report pass'
 fits 'its gate' squall gate pass
 shows '^PASS' 'squall report pass'
 expect_outcome 0 '.tested[] | select(.topic == "requests") | numbers_in(.text) != []' \
     '.parts | all(.kind != "" and .name != "" and .tested)' -- squall gate pass
 shows 'timeout=140ms +1 +0 ' '^ +requests: '
-holds '--details has no limit' [ "$(wc -l <"$log")" -gt 45 ]
+holds '--details has no limit' [ "$(wc -l <"$log")" -gt 50 ]
 
 fits 'many crossed thresholds' squall run crowded.yaml --set "$thresholds" --out crossed
-shows '\(exit 99\)' '✗ latency +p\(50\)' '^ +requests: '
+shows '\(exit 99\)' '✗ latency +p\(50\)' '^  faults  '
 # The warnings about the scenario file are not part of the summary.
 fits 'many faults without effect' sh -c '"$@" 2>warnings' sh squall run crowded.yaml --set "$idle" --out idle
-shows '\(exit 3\)' '\? .* late-1 ' '^ +requests: '
+shows '\(exit 3\)' '\? .* late-1 ' '^  faults  '
 fits 'a failure among many thresholds' squall run crowded.yaml --set "$thresholds" --set "$kill" --out failed
-shows '\(exit 1\)' '^ +no-lost-acked-write: key ' '^ +requests: '
+shows '\(exit 1\)' '^ +no-lost-acked-write: key ' '^  faults  '
 expect 1 -- typed "$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | tail -n 1)"
 fits 'a declared violation' squall run crowded.yaml --set "$kill" --set 'expect={violated: [no-lost-acked-write]}' --out expected
-shows '\(exit 0\)' '^ +squall replay ' '^ +requests: '
+shows '\(exit 0\)' '^ +squall replay ' '^  faults  '
 
 # An untested part names the key that tolerates it, and stays in the summary once it is accepted.
 if has_programs; then
@@ -71,9 +71,9 @@ expect_outcome 0 '.retry_policies[0].attempts == "1"' -- squall run tiny.yaml --
 shows '!^ +steady +[0-9]+ +500ms'
 expect 0 '^ +steady +[0-9]+ +500ms' -- squall run tiny.yaml --seeds 1 --set client.retry.maxAttempts=2
 
-expect 0 '^\* requests: ' -- squall gate tiny --format markdown
+expect 0 '^\* requests: ' '^\* \*\*writes\*\* ' -- squall gate tiny --format markdown
 expect 0 -- squall report tiny
-expect 0 '<dt>requests</dt>' -- cat out/tiny/report/index.html
+expect 0 '<dl id="rows">' '<dt>writes</dt>' -- cat out/tiny/report/index.html
 expect 2 @conflicting-options -- squall run tiny.yaml -q --details
 expect 2 @conflicting-options -- squall gate tiny -q --details
 expect 2 @conflicting-options -- squall run tiny.yaml --record-only --details

@@ -24,6 +24,7 @@ if squall list models | grep -q 'libraft 0.15'; then
     expect_outcome 99 "$stall | is({status: 0, expected: false})" "$stall | .observed | contains(\"libraft-commit-stall\")" \
         "$stall | .message | contains(\"groupCommit\")" -- run
     shows 'libraft-commit-stall' 'groupCommit'
+    json "$json" '.outcomes[0].answer.headline | contains("groupCommit")'
     expect_outcome 99 "$stall | .expected" -- run --set 'accept=[commit-stall]'
 else
     expect_outcome 0 "$quiet" -- run

@@ -33,7 +33,7 @@ all_met='none(claims("unmet"))'
 # ---------------------------------------------------------------------------------------------- accept
 expect_outcome 3 "$(unmet 'past-end: load.web')" -- squall run log.yaml --out replayed
 shows '\b2 .* 4 .* 91s.* 2s.*time.limit.* 92s' 'accept: \[past-end: load.web\]' '^log.yaml:5:22: warning: '
-snapshot past-end grep -A 2 past-end
+snapshot past-end grep -A 2 -E 'warning: past-end|\? past-end'
 expect 3 'past-end: load.web' -- squall gate replayed
 expect 3 '"kind":"unmet".*"topic":"past-end".*"result":"UNKNOWN"' -- squall gate replayed --format json
 expect 3 'not ok .*unmet: past-end: load.web' -- squall gate replayed --format tap

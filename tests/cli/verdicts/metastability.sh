@@ -51,7 +51,8 @@ expect_outcome 0 '[claims("expectation").status] == [0, 0]' -- squall run storm.
 expect_outcome 1 'check("verdict").fail == 2' '[claims("expectation") | .topic, .status] == ["verdict", 1, "verdict", 1]' -- \
     squall run storm.yaml --seed 1 --out storm-wrong --set 'expect={verdicts: {metastable: maxAttempts=1, unstable: maxAttempts=1, stable: all}}'
 snapshot wrong-verdict grep -E 'metastable [a-z]+ unstable'
-expect 0 '^    rate=60/s +stable 1 +metastable 1 *$' '^    rate=120/s +unstable 1 +unstable 1' -- squall run table.yaml --seed 1 --out storm-table
+expect_outcome 0 '[.cells[].arms | [.stable, .metastable, .unstable]] == [[1, 0, 0], [0, 1, 0], [0, 0, 1], [0, 0, 1]]' -- \
+    squall run table.yaml --seed 1 --out storm-table
 expect 2 @unknown-configuration "'rate=6/s" -- squall check table-wrong.yaml
 expect 2 @unknown-fault=spike -- squall check storm.yaml --set 'metastability.trigger=spik'
 expect 2 @missing-recovery-test -- squall replay tiny.yaml --arm control
