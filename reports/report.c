@@ -107,27 +107,9 @@ static void take_cells(struct report_data *data, const struct report_options *op
     map_release(&cells);
 }
 
-/* The first failure of the headline's configuration, preferably the run that its claim names. */
-static const struct outcome_failure *find_replayed(const struct outcome *outcome)
-{
-    const struct outcome_claim *claim = outcome->answer.claim;
-    const struct outcome_failure *first = NULL;
-    for (uint32_t i = 0; i < outcome->failure_count; i++) {
-        const struct outcome_failure *failure = &outcome->failures[i];
-        if (failure->cell != outcome->answer.cell) {
-            continue;
-        }
-        if (claim != NULL && strcmp(failure->replay, claim->replay) == 0) {
-            return failure;
-        }
-        first = first != NULL ? first : failure;
-    }
-    return first;
-}
-
 static void mark_replayed(struct report_data *data, const struct outcome *outcome)
 {
-    const struct outcome_failure *failure = outcome != NULL ? find_replayed(outcome) : NULL;
+    const struct outcome_failure *failure = outcome != NULL ? outcome->answer.failure : NULL;
     for (uint32_t i = 0; failure != NULL && i < data->cell_count; i++) {
         const struct report_cell *cell = &data->cells[i];
         for (uint32_t k = 0; k < cell->kept_count; k++) {

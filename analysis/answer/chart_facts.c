@@ -7,31 +7,8 @@
 #include "analysis/figures/downtime.h"
 #include "analysis/fleet/decompose_store.h"
 
-#include <ctype.h>
 #include <math.h>
 #include <string.h>
-
-size_t chart_finding_length(const char *answer)
-{
-    char quote = '\0';
-    size_t i = 0;
-    for (; answer[i] != '\0'; i++) {
-        const char own = answer[i];
-        /* An apostrophe has a letter before it, and inside quotes also one after it. */
-        const bool opens = (own == '\'' || own == '`') &&
-                           (i == 0 || !isalnum((unsigned char)answer[i - 1])) &&
-                           strchr(answer + i + 1, own) != NULL;
-        if (quote == '\0' && own == '.' && answer[i + 1] == ' ') {
-            return i + 1;
-        }
-        if (quote == '\0' && opens) {
-            quote = own;
-        } else if (own == quote && !isalpha((unsigned char)answer[i + 1])) {
-            quote = '\0';
-        }
-    }
-    return i;
-}
 
 enum chart_verdict chart_verdict_of(const struct question_figure *figure)
 {

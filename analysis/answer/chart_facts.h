@@ -6,10 +6,6 @@
 
 #include "analysis/answer/question.h"
 
-/* The length of the answer's first sentence, which is its finding. A full stop in quotes ends no
- * sentence. */
-size_t chart_finding_length(const char *answer);
-
 enum chart_verdict { CHART_USUAL, CHART_OPEN, CHART_FAILED };
 
 enum chart_verdict chart_verdict_of(const struct question_figure *figure);
