@@ -29,7 +29,7 @@ example()
     shift 3
     printf '\n%s\n' "$question"
     expect "$code" "$out/$name.txt" squall run "$@" --out "$out/$name"
-    awk -v RS= '/^ / && (!found++ || /^ *(RESULTS|OUTAGES) /) { print ""; print }' "$out/$name.txt"
+    awk -v RS= '/^ / && (!found++ || /^ *(RESULTS|OUTAGES|requests|goodput) /) { print ""; print }' "$out/$name.txt"
     squall report "$out/$name" >/dev/null
     {
         printf '<h2>%s</h2>\n' "$question"
