@@ -92,6 +92,7 @@ upgrade='--set=system.options.upgrade=[python3, -S, ./store.py, new]'
 expect_outcome 0 'any(.faults[]; .action == "upgrade" and .changed == 3)' -- \
     search --seed 2 "$upgrade" --set system.nodes=3 --set 'system.options.replicas={hold: none}' --set 'faultMix={skip: [kill-many, upgrade-kill]}'
 expect_outcome 1 '.findings[0].check == "process.runs"' -- search --seed 2 '--set=system.options.upgrade=[python3, -S, -c, exit(3)]'
+expect 0 mix-upgrade -- drawn 2 "$upgrade"
 expect 0 '!mix-upgrade' -- drawn 2
 expect 0 '!mix-upgrade' -- drawn 2 "$upgrade" --set 'faultMix={skip: [upgrades]}'
 expect 0 '!mix-upgrade' -- drawn 2 "$upgrade" --set 'faults=[{name: own, kind: NodeChaos, action: upgrade, at: 5s}]'
