@@ -2,10 +2,10 @@
  *
  * Each acknowledged write of a register is in the first of these classes that fits it:
  *
- *   kept         the last read of its key returned it
+ *   kept         the last read of its key returned it, and no fault began after that read
  *   lost         a later read returned an older value. If reads may be stale, it is only "missed".
  *   overwritten  a newer write took its place
- *   unconfirmed  no read followed it, or the last read returned a corrupt value
+ *   unconfirmed  no such read followed it, or the last read returned a corrupt value
  *
  * A client cannot tell whether a store still had a write when it was overwritten, so the lost
  * writes are a lower bound. An earlier read proves nothing, because the loss may have come after
@@ -37,6 +37,7 @@ struct read_state {
 
 struct counter {
     const struct kv_history *history;
+    sq_time last_fault; /* its start */
     struct key_state *keys;
     struct read_state *reads; /* by operation */
     struct map written;       /* (object, value) -> the end of the write */
@@ -109,7 +110,7 @@ static enum fate fate_of(struct counter *counter, const struct kv_operation *wri
     const struct kv_operation *read = key->next_read;
     if (read != NULL && !key->has_kept && key->last_read->value == write->value) {
         key->has_kept = true;
-        return KEPT;
+        return key->last_read->invoked >= counter->last_fault ? KEPT : UNCONFIRMED;
     }
     while (read != NULL && read->start < write->finish) {
         read = state_of(counter, read)->next;
@@ -191,6 +192,7 @@ void write_counts_add(const struct kv_history *history, struct write_counting co
     arena_init(&arena);
     struct counter counter = {
         .history = history,
+        .last_fault = counting.last_fault,
         .keys = arena_alloc_array(&arena, history->objects.count, sizeof(struct key_state)),
         .reads = arena_alloc_array(&arena, history->operations.count, sizeof(struct read_state))};
     map_init(&counter.written);

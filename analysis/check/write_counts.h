@@ -22,6 +22,7 @@
 struct write_counting {
     bool may_be_stale;      /* a write that a read misses is then not called lost */
     bool has_other_writers; /* transactions also write, so an unknown value is not corrupt */
+    sq_time last_fault;     /* the start of the last one; 0: the run had none */
 };
 
 /* Adds the metrics that are not 0. */

@@ -622,9 +622,14 @@ static void count_writes(struct judge *judge, struct run_result *result)
     /* The reads of transactions are no operations of a register, so they would confirm nothing. */
     const bool is_read = !check_has_steps(spec) || (missed != NULL && check->comparisons > 0);
     if (is_checked && is_read) {
-        const struct write_counting counting = {.may_be_stale = missed == NULL ||
-                                                                missed_writes_look_stale(missed),
-                                                .has_other_writers = check_has_steps(spec)};
+        struct write_counting counting = {.may_be_stale =
+                                              missed == NULL || missed_writes_look_stale(missed),
+                                          .has_other_writers = check_has_steps(spec)};
+        const struct vec *faults = &judge->measures.run.metrics.faults;
+        if (faults->count > 0) {
+            counting.last_fault =
+                ((const struct result_fault *)vec_at(faults, faults->count - 1))->start_ns;
+        }
         write_counts_add(&judge->run.history, counting, result);
     }
 }

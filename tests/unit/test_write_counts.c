@@ -3,6 +3,7 @@
 #include "tests/unit/harness.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 struct counts {
     uint64_t acknowledged;
@@ -22,7 +23,7 @@ static uint64_t metric_of(const struct run_result *result, const char *name)
 }
 
 /* "aw1 ar1" writes 1 to the key a, and then reads it. A write with 'i' has an unknown outcome, and
- * one with 'c' ends only after the next operation. */
+ * one with 'c' ends only after the next operation. A fault begins at '!'. */
 static struct counts count(const char *script, bool may_be_stale)
 {
     struct kv_history history;
@@ -33,18 +34,25 @@ static struct counts count(const char *script, bool may_be_stale)
         vec_append(&history.objects, &(struct kv_object){.key = key});
     }
     uint64_t order = 1;
+    struct write_counting counting = {.may_be_stale = may_be_stale};
     for (char *end = NULL; *script != '\0'; script = end + (*end == ' '), order += 3) {
+        if (*script == '!') {
+            counting.last_fault = (sq_time)order;
+            end = strchr(script, '!') + 1;
+            continue;
+        }
         const char verb = script[1];
         vec_append(&history.operations,
                    &(struct kv_operation){
                        .value = strtoull(script + 2, &end, 10),
                        .start = order,
+                       .invoked = (sq_time)order,
                        .finish = verb == 'i' ? KV_PENDING : order + (verb == 'c' ? 5 : 1),
                        .object = (uint32_t)(script[0] - 'a'),
                        .kind = verb == 'r' ? SQ_KV_READ : SQ_KV_UPDATE,
                        .outcome = verb == 'i' ? SQ_OUTCOME_INFO : SQ_OUTCOME_OK});
     }
-    write_counts_add(&history, (struct write_counting){.may_be_stale = may_be_stale}, &result);
+    write_counts_add(&history, counting, &result);
     const struct counts counts = {
         metric_of(&result, WRITES_METRIC_ACKNOWLEDGED), metric_of(&result, WRITES_METRIC_KEPT),
         metric_of(&result, WRITES_METRIC_LOST),         metric_of(&result, WRITES_METRIC_MISSED),
@@ -66,6 +74,8 @@ TEST(write_counts, each_write_has_one_fate)
         /* An earlier read does not prove that a write was kept. */
         {"aw1 ar1 aw2 ar2", {.acknowledged = 2, .kept = 1, .overwritten = 1}},
         {"aw1 ar1 ar0", {.acknowledged = 1, .lost = 1}},
+        {"aw1 ar1 !", {.acknowledged = 1}},
+        {"aw1 ar1 ! ar1", {.acknowledged = 1, .kept = 1}},
         /* A later write does not hide a loss that a read has shown. */
         {"aw1 aw2 ar1 aw3 ar3", {.acknowledged = 3, .kept = 1, .lost = 1, .overwritten = 1}},
         {"aw1 ar0 ar1", {.acknowledged = 1, .kept = 1}},
