@@ -14,6 +14,7 @@
 #include "analysis/tables/outages.h"
 #include "sim/base/base.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/mix.h"
 #include "sim/spec/program.h"
 
 #include <stdarg.h>
@@ -317,6 +318,27 @@ static void say_pass(struct answering *answering, bool is_decided, bool has_no_s
     answer_unchecked_recovery(answering);
 }
 
+static bool has_captions(const struct answering *answering)
+{
+    const struct question_metric *metric = answering->answer.data->metrics;
+    while (metric != NULL && !metric->has_caption) {
+        metric = metric->next;
+    }
+    return metric != NULL;
+}
+
+static void say_short_search(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct run_spec *spec = answering->asked->cells[0].spec;
+    if (spec->mix != NULL && spec->outage == NULL && outcome->failing == 0 &&
+        outcome->runs < SPEC_MIX_CYCLE) {
+        answering->headline_count = 0; /* it always has room for this */
+        answer_head(answering, "that is too few runs to rule out a bug: a search needs at least %d",
+                    SPEC_MIX_CYCLE);
+    }
+}
+
 static void say_results(struct answering *answering, const struct outcome_claim *decisive)
 {
     const struct outcome *outcome = answering->outcome;
@@ -337,7 +359,11 @@ static void say_results(struct answering *answering, const struct outcome_claim 
     answer_known_bug(answering);
     if (!has_finding) {
         say_pass(answering, is_decided, has_no_success);
+    } else if (is_decided && outcome->has_expected_failure && has_captions(answering)) {
+        answer_measurements(
+            answering); /* they tell the configurations apart that meet the checks */
     }
+    say_short_search(answering);
     if (answering->asked->baseline != NULL) {
         say_baseline(answering);
     }

@@ -384,7 +384,7 @@ bool answer_failed_checks(struct answering *answering)
         answer_say(answering, "a member cannot rejoin after a lost disk, so it needs an operator");
     }
     if (failed.undecided > 0) {
-        answer_say(answering, "this check was undecided in %s",
+        answer_say(answering, "the check '%s' was undecided in %s", chosen->name,
                    answer_runs(answering, failed.undecided));
     }
     if (strcmp(chosen->name, SPEC_LOST_WRITES_CHECK) == 0) {

@@ -68,12 +68,14 @@ bool chart_validation_of(const struct outcome_decomposition *part, struct arena 
     if (validation == NULL || !validation->is_enough) {
         return false;
     }
+    /* The adjusted figure is far more precise, but the observed one can also refute the estimate.
+     */
+    const bool is_adjusted = validation->agrees || !validation->is_plain;
     *out = (struct chart_validation){
         .estimated = figure_of(arena, &validation->said, validation->agrees),
-        .simulated =
-            figure_of(arena, validation->is_plain ? &validation->seen : &validation->controlled,
-                      validation->agrees),
-        .is_adjusted = !validation->is_plain};
+        .simulated = figure_of(arena, is_adjusted ? &validation->controlled : &validation->seen,
+                               validation->agrees),
+        .is_adjusted = is_adjusted};
     return true;
 }
 

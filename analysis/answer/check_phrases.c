@@ -139,7 +139,8 @@ PHRASES(replicas, "the compared replicas had the final data", "a replica lacked 
         "with a broken replica");
 PHRASES(failover, "another member took over from a dead leader", "the store did not fail over",
         "without a failover");
-PHRASES(runs, "every program kept running", "a program stopped running", "with a stopped program");
+PHRASES(runs, "no program stopped by itself", "a program stopped running",
+        "with a stopped program");
 PHRASES(agrees, "the compared nodes had the same data", "the compared nodes had different data",
         "with nodes that differ");
 PHRASES(values, "every value was read back intact", "a read returned a corrupt value",

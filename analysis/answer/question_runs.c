@@ -19,6 +19,7 @@
 #define NARROW_COLUMNS 3
 #define SHORT_ROWS     3
 #define SUCCESS_RATE   "success rate"
+#define AMPLIFICATION  "number of attempts per request"
 #define LATENCY_SPREAD 1.5 /* the factor between latencies that is worth a sentence */
 
 /* True if the cells are all pairs of their settings before `split` with those from there on. */
@@ -195,7 +196,7 @@ static const char *noun_of(struct arena *arena, const struct spec_threshold *thr
 {
     static const char *const nouns[THRESHOLD_METRIC_COUNT] = {
         [THRESHOLD_RECOVERY] = "recovery time",
-        [THRESHOLD_AMPLIFICATION] = "number of attempts per request",
+        [THRESHOLD_AMPLIFICATION] = AMPLIFICATION,
         [THRESHOLD_VISIBILITY] = "time until a write is visible",
         [THRESHOLD_DROPPED] = "unsent requests",
         [THRESHOLD_ABANDONED] = "abandoned requests",
@@ -293,6 +294,22 @@ static bool has_sibling(const struct answering *answering, const struct spec_thr
     return false;
 }
 
+/* True if a captioned threshold on the same gauge has another aggregation. Readers compare them. */
+static bool has_cousin(const struct answering *answering, const struct spec_threshold *own)
+{
+    for (uint32_t i = 0; own->gauge.name != NULL && i < answering->outcome->measurement_count;
+         i++) {
+        const struct spec_threshold *other = answering->outcome->measurements[i].threshold;
+        if (other->gauge.name != NULL && strcmp(other->gauge.name, own->gauge.name) == 0 &&
+            other->limit.aggregation != THRESHOLD_MIN &&
+            other->limit.aggregation != own->limit.aggregation &&
+            captions_find(answering->asked, other->text) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* "region ireland until 5s": the threshold's tags that narrow what it measures. */
 static const char *scope_of(struct arena *arena, const struct spec_threshold *threshold,
                             bool wants_only_times)
@@ -324,7 +341,9 @@ static const char *title_of(const struct answering *answering,
     const char *scope = scope_of(arena, threshold, own != NULL);
     const char *caption = caption_of(answering->asked, threshold);
     const char *noun = caption != NULL ? caption : noun_of(arena, threshold);
-    const bool is_whole = own != NULL ? !has_sibling(answering, threshold) : is_fraction(threshold);
+    const bool is_whole =
+        own != NULL ? !has_sibling(answering, threshold) && !has_cousin(answering, threshold)
+                    : is_fraction(threshold);
     const char *title = is_whole ? noun : aggregated(arena, &threshold->limit, noun);
     return *scope == '\0' ? title : arena_printf(arena, "%s (%s)", title, scope);
 }
@@ -592,6 +611,10 @@ static void add_details(struct question *question, const struct answering *answe
     struct arena *arena = answering->arena;
     bool has_open = false;
     bool has_retries = false;
+    bool has_amplification = false; /* a threshold's column then has the attempts */
+    for (const struct question_metric *own = question->metrics; own != NULL; own = own->next) {
+        has_amplification |= strcmp(own->title, AMPLIFICATION) == 0;
+    }
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         has_open |= outcome->cells[i].unknown + outcome->cells[i].error > 0;
         has_retries |= 10 * outcome->cells[i].attempts > 11 * outcome->cells[i].offered;
@@ -604,7 +627,7 @@ static void add_details(struct question *question, const struct answering *answe
                 answering, i, cell->unknown + cell->error,
                 cell->inconclusive > 0 ? cell->runs : question_runs_tested(answering, i));
         }
-        if (has_retries && cell->offered > 0) {
+        if (has_retries && !has_amplification && cell->offered > 0) {
             struct question_metric *metric =
                 question_metric(question, arena, QUESTION_DETAIL, "attempts");
             const double attempts = (double)cell->attempts / (double)cell->offered;

@@ -101,12 +101,13 @@ static void print_warning(const struct outcome *outcome, const struct outcome_cl
     text_add(&text, "  warning: ");
     if (outcome->cell_count > 1) {
         text_printf(&text, "with %s", outcome->cells[claim->cell].name);
-        if (cell_count > 1) {
-            text_printf(&text, " (and %llu more)", (unsigned long long)cell_count - 1);
-        }
         text_add(&text, ", ");
     }
     text_add_escaped(&text, claim->observed, escapes);
+    if (cell_count > 1) {
+        text_printf(&text, ", and likewise in %llu more configuration%s",
+                    (unsigned long long)cell_count - 1, cell_count > 2 ? "s" : "");
+    }
     text_add(&text, ": ");
     text_add_escaped(&text, claim->message, escapes);
     fprintf(out, "%s.\n", text_of(&text));

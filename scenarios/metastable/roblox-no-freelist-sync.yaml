@@ -12,9 +12,9 @@ system:
 thresholds:
   "gauge{name:bolt.bytes-per-commit,from:15s,until:19s}": ["min == 32768", "avg < 33200"]
   "gauge{name:bolt.bytes-per-commit,from:120s,until:130s}": ["min == 32768", "avg < 33200"]
-  "gauge{name:bolt.bytes-per-commit,from:131s,until:140s}": ["min == 28672", "max <= 36864"]
+  "gauge{name:bolt.bytes-per-commit,from:131s,until:140s}": ["min == 28672", "avg < 29000"]
   "gauge{name:bolt.free-pages,from:131s,until:140s}": ["avg > 990000", "avg < 1010000"]
-  "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": ["min == 28672", "max <= 36864"]
+  "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": ["min == 28672", "avg < 29000"]
   "gauge{name:bolt.free-pages,from:143s,until:150s}": ["avg > 990000", "avg < 1010000"]
   "gauge{name:bolt.bytes-per-commit,from:152s}": ["min == 28672", "avg < 33200"]
 captions:
