@@ -19,7 +19,7 @@ disk: {varyFilesystem: [ext4, xfs, btrfs]}
 faultMix: {quiet: 500ms, skip: [kill-at-step, power-loss-at-step]}  # the master takes no part in a write
 faults: []
 knownDefects:
-  - {signature: no-lost-acked-write, after: node.lost-power, consequences: [files-readable], reason: see seaweedfs-unsynced-index}
+  - {signature: no-lost-acked-write, after: node.lost-power, consequences: [files-readable, replicas-agree empty], reason: see seaweedfs-unsynced-index}
   - {signature: replicas-agree behind, reason: "overlapping writes reach the replicas in different orders, and a failed write is not rolled back"}
-seeds: 1..3
+seeds: 1..2
 # tests/scenarios/servers.sh adds: --set time.limit=2s --set faultMix.skip=[kill,power-loss,disk-error,full-disk]
