@@ -249,7 +249,7 @@ static void add_object_schema(struct text *out, const struct schema_object *obje
         text_add(out, ": {\"allOf\": [");
         if (object->has_options) {
             add_option_schema(out, key, object != build_program_object());
-        } else if (key->form == SCHEMA_ONE && !key->is_required) { /* null removes a base's key */
+        } else if (!key->is_required) { /* null removes a base's key */
             text_add(out, "{\"anyOf\": [");
             add_named_schema(out, key, catalog);
             text_add(out, ", {\"type\": \"null\"}]}");
