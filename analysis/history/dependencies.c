@@ -269,9 +269,13 @@ static void print_order(struct text *text, const struct dependencies *graph, uin
     versions_print_operation(text, versions, from);
     text_add(text, " ");
     versions_print_write(text, versions, earlier);
-    text_add(text, " before ");
+    /* No read has seen the later append, so it may have been lost instead. */
+    const bool is_unseen = about->writer != from && versions_is_list(&versions->keys[about->key]);
+    text_add(text, is_unseen ? ", whose list lacked what " : " before ");
     versions_print_operation(text, versions, edge->to);
-    text_add(text, versions_is_list(&versions->keys[about->key]) ? " appended " : " wrote ");
+    text_add(text, is_unseen                                       ? " appended: "
+                   : versions_is_list(&versions->keys[about->key]) ? " appended "
+                                                                   : " wrote ");
     op_history_print_value(text, versions->op_history, versions->items[later].value);
 }
 
