@@ -8,9 +8,10 @@
 
 #include <string.h>
 
-#define TERMS_MAX  3 /* that describe a set of configurations */
-#define VALUES_MAX 6 /* of one key in a term */
-#define KEYS_MAX   16
+#define TERMS_MAX      3 /* that describe a set of configurations */
+#define TERMS_LAST_MAX 5 /* if only an example could describe it otherwise */
+#define VALUES_MAX     6 /* of one key in a term */
+#define KEYS_MAX       16
 
 static bool has_setting(const struct outcome_cell *cell, const struct outcome_setting *setting)
 {
@@ -51,19 +52,20 @@ static const char *take_term(struct answering *answering, const bool *is_member,
 }
 
 /* "with A and with B", if each term is preceded by `word`; NULL: it takes too many terms. */
-static const char *terms_of(struct answering *answering, const bool *is_member, const char *word)
+static const char *terms_of(struct answering *answering, const bool *is_member, const char *word,
+                            uint32_t most)
 {
     const uint32_t all = answering->outcome->cell_count;
     bool *is_named = arena_alloc_array(answering->arena, all, sizeof(bool));
-    const char *terms[TERMS_MAX + 1];
+    const char *terms[TERMS_LAST_MAX + 1];
     uint32_t count = 0;
-    for (uint32_t i = 0; i < all && count <= TERMS_MAX; i++) {
+    for (uint32_t i = 0; i < all && count <= most; i++) {
         if (is_member[i] && !is_named[i]) {
             terms[count++] = names_join_words(answering->arena, word,
                                               take_term(answering, is_member, is_named, i));
         }
     }
-    return count <= TERMS_MAX ? answer_list(answering, terms, count) : NULL;
+    return count <= most ? answer_list(answering, terms, count) : NULL;
 }
 
 /* The values that the members have for one key. */
@@ -179,12 +181,13 @@ static const char *name_some(struct answering *answering, const bool *is_member,
     if (product.text != NULL) {
         return product.text;
     }
-    const char *terms = terms_of(answering, is_member, "with");
-    const char *exceptions = terms_of(answering, is_other, "");
+    const char *terms = terms_of(answering, is_member, "with", TERMS_MAX);
+    const char *exceptions = terms_of(answering, is_other, "", TERMS_MAX);
     if (exceptions != NULL && (terms == NULL || (count + 1 == all && count > TERMS_MAX))) {
         return arena_printf(arena, "in all configurations except %s", exceptions);
     }
     const bool *first = memchr(is_member, true, all);
+    terms = terms_of(answering, is_member, "with", TERMS_LAST_MAX);
     return terms != NULL ? terms
                          : arena_printf(arena, "in %u of %u configurations, such as %s", count, all,
                                         answer_name(answering, (uint32_t)(first - is_member)));

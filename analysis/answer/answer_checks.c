@@ -380,6 +380,15 @@ bool answer_failed_checks(struct answering *answering)
     if (answering->answer.decision == NULL) {
         say_control(answering, chosen, &failed);
     }
+    for (uint32_t i = 0; i < outcome->claim_count && outcome->cell_count == 1; i++) {
+        const struct outcome_claim *other = &outcome->claims[i];
+        if (other->is_expected && is_failed(other) && strcmp(other->name, chosen->name) != 0 &&
+            figures_check(answering->figures, 0, other->name) != NULL) {
+            answer_head(answering, "%s in %s", answer_failed_phrase(answering, other->name),
+                        answer_runs(answering,
+                                    figures_check(answering->figures, 0, other->name)->violated));
+        }
+    }
     if (has_died_without_disk(outcome->findings)) {
         answer_say(answering, "a member cannot rejoin after a lost disk, so it needs an operator");
     }
@@ -425,14 +434,12 @@ static const char *conditions_of(struct answering *answering)
                               (long long)(injected - answering->outcome->inconclusive), faults);
 }
 
-/* The answer is about the application, so it omits the bugs of images. A repetition has made up for
- * a spoiled run. */
+/* The answer is about the application, so it omits the bugs of images. */
 static const struct outcome_finding *known_bug_of(const struct outcome_findings *findings)
 {
     for (uint32_t i = 0; i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (finding->is_accepted && !finding->is_of_image &&
-            finding->runs > finding->spoiled_runs) {
+        if (finding->is_accepted && !finding->is_of_image) {
             return finding;
         }
     }

@@ -171,10 +171,12 @@ static struct row_fact writes_of(struct answering *answering, uint32_t index)
             list = with_comma(arena, list, names_join_words(arena, parts[i].count, parts[i].words));
         }
     }
-    const char *brief = !may_be_lost ? lost
-                        : writes->corrupt_runs > 0
-                            ? "corrupt reads"
-                            : arena_printf(arena, "%s missed", parts[2].count);
+    const bool is_unknown = writes->lost == 0 && writes->unconfirmed > 0;
+    const char *brief =
+        !may_be_lost && is_unknown ? arena_printf(arena, "%s unconfirmed", parts[4].count)
+        : !may_be_lost             ? lost
+        : writes->corrupt_runs > 0 ? "corrupt reads"
+                                   : arena_printf(arena, "%s missed", parts[2].count);
     return (struct row_fact){arena_printf(arena, "%s acknowledged: %s", all, list), brief,
                              writes->lost > 0 || may_be_lost};
 }

@@ -61,7 +61,7 @@ expect 0 'id="plot-answer"><div><img src="data:image/svg' '!id="plot-(timeline|g
 expect 1 -- grep -o 'src="[^d][^"]*' curve/report/index.html
 holds 'first.svg is the curve' cmp curve/report/first.svg curve/report/img/answer.svg
 expect 1 -- grep -F -- "$finding" curve/report/plot/answer.gp
-expect 0 '!<table' -- top curve
+expect 0 '<table' -- top curve # it has further columns
 expect 0 "^$blue $blue $orange $orange\$" -- bar_colors curve/report/first-phone.svg
 
 # A client that gives up after 20 ms cannot tell whether requests take 100 ms.
@@ -91,8 +91,7 @@ sweep: {faults.outage.action: [wipe, kill]}
 expect: {violated: [no-lost-acked-write, linearizable], cells: [action=wipe]}
 END
 report 0 control control.yaml
-expect 0 'class="outcome bad"' '!PASS' 'class="finding">.*action=kill' 'sqlite [0-9]' 'replay .*action=wipe' '!<table' -- top control
-expect 0 '<table' -- cat control/report/index.html
+expect 0 'class="outcome bad"' '!PASS' 'class="finding">.*action=kill' 'sqlite [0-9]' 'replay .*action=wipe' '<table' -- top control
 expect 0 '^finding story rows$' -- sh -c "sed '/class=.fold/,\$d' control/report/index.html |
     grep -oE '\"(finding|story|rows)\">' | tr -d '\">' | xargs"
 expect 0 "^$orange $orange $blue $blue\$" -- bar_colors control/report/first.svg
