@@ -347,6 +347,23 @@ static void say_control(struct answering *answering, const struct outcome_claim 
     }
 }
 
+/* An example may ask about either of two failures that it expects. */
+static void say_other_failure(struct answering *answering, const struct outcome_claim *chosen)
+{
+    for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &answering->outcome->claims[i];
+        const struct check_row *row =
+            claim->cell == chosen->cell && claim->is_expected && is_failed(claim)
+                ? figures_check(answering->figures, claim->cell, claim->name)
+                : NULL;
+        if (row != NULL && row->violated > 0 && strcmp(claim->name, chosen->name) != 0) {
+            answer_head(answering, "%s in %s", answer_failed_phrase(answering, claim->name),
+                        answer_runs(answering, row->violated));
+            return;
+        }
+    }
+}
+
 bool answer_failed_checks(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -377,17 +394,11 @@ bool answer_failed_checks(struct answering *answering)
         answer_head(answering, "the store was then empty in %s",
                     answer_runs(answering, failed.emptied));
     }
+    if (failed.runs == question_runs_tested(answering, chosen->cell)) { /* it is the only cell */
+        say_other_failure(answering, chosen);
+    }
     if (answering->answer.decision == NULL) {
         say_control(answering, chosen, &failed);
-    }
-    for (uint32_t i = 0; i < outcome->claim_count && outcome->cell_count == 1; i++) {
-        const struct outcome_claim *other = &outcome->claims[i];
-        if (other->is_expected && is_failed(other) && strcmp(other->name, chosen->name) != 0 &&
-            figures_check(answering->figures, 0, other->name) != NULL) {
-            answer_head(answering, "%s in %s", answer_failed_phrase(answering, other->name),
-                        answer_runs(answering,
-                                    figures_check(answering->figures, 0, other->name)->violated));
-        }
     }
     if (has_died_without_disk(outcome->findings)) {
         answer_say(answering, "a member cannot rejoin after a lost disk, so it needs an operator");

@@ -280,30 +280,20 @@ static const char *caption_of(const struct asked *asked, const struct spec_thres
     return gauge != NULL ? captions_find(asked, gauge) : own;
 }
 
-/* True if a threshold with the same key has another aggregation. A minimum does not count. */
-static bool has_sibling(const struct answering *answering, const struct spec_threshold *own)
+/* True if a threshold with the same key has another aggregation. A minimum does not count. With a
+ * `gauge`, its captioned thresholds count too, because readers compare their figures. */
+static bool has_sibling(const struct answering *answering, const struct spec_threshold *own,
+                        const char *gauge)
 {
     for (uint32_t i = 0; i < answering->outcome->measurement_count; i++) {
         const struct spec_threshold *other = answering->outcome->measurements[i].threshold;
-        if (other->limit.aggregation != THRESHOLD_MIN && strcmp(other->text, own->text) == 0 &&
+        const bool is_compared = gauge != NULL && other->gauge.name != NULL &&
+                                 strcmp(other->gauge.name, gauge) == 0 &&
+                                 captions_find(answering->asked, other->text) != NULL;
+        if (other->limit.aggregation != THRESHOLD_MIN &&
+            (is_compared || strcmp(other->text, own->text) == 0) &&
             (other->limit.aggregation != own->limit.aggregation ||
              other->limit.percentile_milli != own->limit.percentile_milli)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* True if a captioned threshold on the same gauge has another aggregation. Readers compare them. */
-static bool has_cousin(const struct answering *answering, const struct spec_threshold *own)
-{
-    for (uint32_t i = 0; own->gauge.name != NULL && i < answering->outcome->measurement_count;
-         i++) {
-        const struct spec_threshold *other = answering->outcome->measurements[i].threshold;
-        if (other->gauge.name != NULL && strcmp(other->gauge.name, own->gauge.name) == 0 &&
-            other->limit.aggregation != THRESHOLD_MIN &&
-            other->limit.aggregation != own->limit.aggregation &&
-            captions_find(answering->asked, other->text) != NULL) {
             return true;
         }
     }
@@ -341,9 +331,8 @@ static const char *title_of(const struct answering *answering,
     const char *scope = scope_of(arena, threshold, own != NULL);
     const char *caption = caption_of(answering->asked, threshold);
     const char *noun = caption != NULL ? caption : noun_of(arena, threshold);
-    const bool is_whole =
-        own != NULL ? !has_sibling(answering, threshold) && !has_cousin(answering, threshold)
-                    : is_fraction(threshold);
+    const bool is_whole = own != NULL ? !has_sibling(answering, threshold, threshold->gauge.name)
+                                      : is_fraction(threshold);
     const char *title = is_whole ? noun : aggregated(arena, &threshold->limit, noun);
     return *scope == '\0' ? title : arena_printf(arena, "%s (%s)", title, scope);
 }
@@ -469,9 +458,9 @@ static enum rank rank_of(const struct answering *answering, const struct measure
 {
     const struct spec_threshold *threshold = measured->threshold;
     const bool has_caption = caption_of(answering->asked, threshold) != NULL;
-    const bool is_minor =
-        (threshold->limit.aggregation == THRESHOLD_MIN && has_sibling(answering, threshold)) ||
-        (has_captions && !has_caption);
+    const bool is_minor = (threshold->limit.aggregation == THRESHOLD_MIN &&
+                           has_sibling(answering, threshold, NULL)) ||
+                          (has_captions && !has_caption);
     return measured->is_crossed                                     ? CROSSED
            : is_minor && !is_crossed_anywhere(answering, threshold) ? OMITTED
            : has_caption                                            ? CAPTIONED
