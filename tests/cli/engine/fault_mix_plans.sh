@@ -47,7 +47,7 @@ expect 2 @missing-prerequisite -- squall check s.yaml --set "faults=[${errors/io
 
 # -------------------------------------------------------------------------------------------------- operations
 # A kill between the two renames of a compaction breaks the store.
-sites=(--seed '4,8,14,18,24,28,34,38,44,48,54,58,64,68,74,78,84,88')
+sites=(--seed "$(for cycle in $(seq 0 30 300); do for seed in 4 8 14 18 24 28; do echo $((cycle + seed)); done; done | paste -sd,)")
 expect_outcome 1 '.findings[0].signature | contains("another generation")' -- search "${sites[@]}" --fail-fast --set system.options.environment.BUG=1
 expect_outcome 0 '.tested[0] | .topic == "operations" and (.text | contains("compact"))' -- search --seed 12,19
 stored out/s "SELECT $(count ': action compact') = count(*) AND count(*) > 20 AND $(count ' hit: action compact') BETWEEN 3 AND count(*) - 3

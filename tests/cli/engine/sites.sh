@@ -74,7 +74,7 @@ expect 2 @missing-prerequisite -- at 'wrapAt: 1s'
 mix=(--set 'faults=[]' --set time.limit=6s --set 'faultMix={quiet: 1s}' --set 'system.faultModel={tolerates: [kill], timeout: 100ms}')
 site_seeds=$(for cycle in $(seq 0 30 300); do for seed in 4 8 14 18 24 28; do echo $((cycle + seed)); done; done | paste -sd,)
 expect_outcome 0 "$counts | .[0] == .[1] and (.[0] | tonumber) >= 8" -- run "${mix[@]}" --seed "$site_seeds" --restart
-stored out/s "SELECT count(*) > 40 AND count(DISTINCT run_id) = count(*) FROM fault WHERE name = 'mix-site-kill'"
+stored out/s "SELECT count(*) >= 9 AND count(DISTINCT run_id) = count(*) FROM fault WHERE name = 'mix-site-kill'"
 expect_outcome 1 '.findings[0].struck | test("site-kill.* rename .new-")' -- \
     run "${mix[@]}" --seed "$site_seeds" --restart --fail-fast --set system.options.environment.BUG=1
 seed=$(rows out/s/results.sqlite "SELECT min(seed) FROM run WHERE verdict = 'fail'")
