@@ -394,7 +394,9 @@ bool answer_failed_checks(struct answering *answering)
         answer_head(answering, "the store was then empty in %s",
                     answer_runs(answering, failed.emptied));
     }
-    if (failed.runs == question_runs_tested(answering, chosen->cell)) { /* it is the only cell */
+    const bool is_only_cell = failed.runs == question_runs_tested(answering, chosen->cell);
+    const bool control_needs_room = outcome->cell_count > 1 && failed.emptied > 0;
+    if (is_only_cell && !control_needs_room) {
         say_other_failure(answering, chosen);
     }
     if (answering->answer.decision == NULL) {

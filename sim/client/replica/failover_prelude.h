@@ -4,8 +4,8 @@
  * squall partitions the leader from them, and runs one of the operator's actions on it. The kill
  * follows before the failure detection would.
  *
- * Example: a Redis primary raises its epoch, and dies. Its replica asks for
- * votes with the old epoch, and never gets them. */
+ * Example: a Redis primary raises its epoch, and dies. Its replica asks for votes with the old
+ * epoch, and never gets them. */
 #ifndef SQUALL_SIM_FAILOVER_PRELUDE_H
 #define SQUALL_SIM_FAILOVER_PRELUDE_H
 

@@ -154,8 +154,7 @@ static const struct schema_key mix_keys[] = {
                     "fault (partition), a single fault (kill-leader), a command or an option. The "
                     "entry 'actions' excludes all commands, and the entry 'options' stops all "
                     "options from being randomized. The entries 'sites', 'operations', "
-                    "'rotations', 'failovers' and "
-                    "'upgrades' exclude those kinds of seed",
+                    "'rotations', 'failovers' and 'upgrades' exclude those kinds of seed",
      .example = "[partition, kill-leader]"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,

@@ -106,7 +106,7 @@ static void add_schedule(const struct mixer *mixer, const struct row *row, uint3
     }
     if (variant >= SPEC_MIX_VARIANTS) {
         const int64_t usual_ns = mixer->timeout_ns * row->every;
-        /* Each lap of a tour has each action, but not more than a few times. */
+        /* A tour has each action before and after its numbers wrap, but only a few times. */
         const int64_t wanted_ns = variant == SPEC_MIX_IN_TOUR ? max_i64(usual_ns, most_ns * 3 / 4)
                                                               : 2 * usual_ns / REPETITION_FACTOR;
         const int64_t most_wait_ns = min_i64(wanted_ns, most_ns) / NS_PER_US * NS_PER_US;
