@@ -27,7 +27,9 @@
 
 /* The windows of a spoiled seed are those of its repetition, which did not have the known bug. */
 #define IS_OF_STORED_RUN \
-    "NOT (v.known AND EXISTS (SELECT 1 FROM note n WHERE n.run_id = v.run_id AND n.kind = '" NOTE_SPOILED_WORD "' AND instr(json_extract(v.detail, '$.signature'), n.subject) = 1))"
+    "NOT (v.known AND EXISTS (SELECT 1 FROM note n WHERE n.run_id = v.run_id AND " \
+    "n.kind = '" NOTE_SPOILED_WORD "' AND " \
+    "instr(json_extract(v.detail, '$.signature'), n.subject) = 1))"
 
 #define AXES_MAX 16
 
@@ -417,7 +419,8 @@ static bool load_kept(struct report_data *data, struct err *err)
 {
     static const char sql[] =
         "SELECT r.run_id, r.seed, r.verdict, r.reason, r.sim_ns, r.offered - r.ok,"
-        " EXISTS (SELECT 1 FROM violation v WHERE v.run_id = r.run_id AND v.known = 1 AND " IS_OF_STORED_RUN ") FROM run r"
+        " EXISTS (SELECT 1 FROM violation v WHERE v.run_id = r.run_id AND v.known = 1"
+        " AND " IS_OF_STORED_RUN ") FROM run r"
         " WHERE r.cell_id = ?1 AND EXISTS (SELECT 1 FROM window w WHERE w.run_id = r.run_id)"
         " ORDER BY r.seed LIMIT 64";
     static_assert(REPORT_KEPT_MAX == 64, "the LIMIT of the query");
@@ -651,7 +654,8 @@ static bool load_mark(struct report_series *series, const struct report_data *da
                       const struct report_run *run, const char *run_id, struct err *err)
 {
     static const char first[] =
-        "SELECT invariant, sim_ns, known FROM violation v WHERE run_id = ?1 AND " IS_OF_STORED_RUN " AND invariant NOT IN "
+        "SELECT invariant, sim_ns, known FROM violation v WHERE run_id = ?1"
+        " AND " IS_OF_STORED_RUN " AND invariant NOT IN "
         "('metastable', 'unstable', 'permanent', 'degraded', 'did-not-recover') ORDER BY known, "
         "ord";
     static const char write[] = "SELECT min(start_ns) FROM story WHERE run_id = ?1 AND kind IN "

@@ -283,7 +283,8 @@ static void add_notes(struct figure *figure, const struct arms_figure *of,
                                    ? ""
                                    : arena_printf(arena, ", %.2f attempts each", row->sends);
         plot_label_add(figure, NOTE, top + 74, 11, "left textcolor rgb '#444444'",
-                       arena_printf(arena, "after %.0f s: %.1f%% succeed in time%s", row->since_s, 100 * row->good, attempts));
+                       arena_printf(arena, "after %.0f s: %.1f%% succeed in time%s",
+                                    row->since_s, 100 * row->good, attempts));
     }
 }
 

@@ -370,7 +370,9 @@ static bool add_grid(struct figure *figure, const struct plot_context *context,
                      const struct arms *arms, const struct grid *grid, struct err *err)
 {
     add_heading(figure, context->data, "goodput over time by configuration",
-                "; requests per second over simulated time (s); faults are shaded; labels cover all seeds", arms->seed);
+                "; requests per second over simulated time (s); faults are shaded; "
+                "labels cover all seeds",
+                arms->seed);
     text_printf(&figure->script,
                 "set multiplot\nset xrange [0:%.9g]\nset yrange [0:%.9g]\n"
                 "set key at screen %.5f, screen %.5f left center Left reverse maxrows 1 samplen 3 "

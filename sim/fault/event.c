@@ -37,7 +37,7 @@ static bool is_selected(const struct spec_event *when, struct fault_event event)
     case SPEC_EVENT_FSYNC:
     case SPEC_EVENT_IO:
         return (when->what == 0 || (when->what >> event.what & 1) != 0) &&
-               text_glob(when->name, event.name != NULL ? event.name : "");
+               text_glob(when->name, event.name);
     case SPEC_EVENT_RESTART:
     case SPEC_EVENT_ACKNOWLEDGED:
     case SPEC_EVENT_DISK_ERROR:
@@ -105,17 +105,16 @@ static void hear(struct fault_process *process, const struct node *node, struct 
         }
         return;
     }
-    const char *path = event.name != NULL ? event.name : "";
     if (when->kind != event.kind) {
         return;
     }
     if (when->is_distinct) { /* the other calls precede sites, so they matter too */
         if (fault_is_waiting(process, node) &&
-            io_sites_visit(process, node, path, event.what, is_selected(when, event))) {
+            io_sites_visit(process, node, event.name, event.what, is_selected(when, event))) {
             reach_event(process, node);
         }
     } else if (is_selected(when, event) && fault_is_waiting(process, node) &&
-               (when->mean_wait_ns == 0 || io_kinds_takes(process, path, event.what))) {
+               (when->mean_wait_ns == 0 || io_kinds_takes(process, event.name, event.what))) {
         fault_count_event(process, node);
     }
 }
@@ -133,6 +132,7 @@ bool fault_count_event(struct fault_process *process, const struct node *node)
 
 void fault_hear(struct fault_set *set, const struct node *node, struct fault_event event)
 {
+    event.name = event.name != NULL ? event.name : "";
     for (uint32_t i = 0; i < set->count; i++) {
         hear(&set->processes[i], node, event);
     }
