@@ -44,6 +44,8 @@ def forms(schema: dict[str, Any], suffix: str = '') -> list[tuple[str, dict[str,
     """The alternatives of a JSON Schema, each with the path suffix that leads to it."""
     if 'model' in schema.get('propertyNames', {}).get('enum', []):
         return []  # changes to the groups of a base scenario, which cli/extends tests
+    if schema.get('type') == 'null':  # it only removes the key of a base
+        return []
     if 'allOf' in schema or 'anyOf' in schema:
         return [form for part in schema.get('allOf', schema.get('anyOf')) for form in forms(part, suffix)]
     if schema.get('type') == 'array' and 'items' in schema:
