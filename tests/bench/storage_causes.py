@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The disk operation that each bug of storage_bugs.py concerns, and the scoring of a story's causes.
 
-The table is model-labelled. Each row was written from the engine's source, before any story of that bug was seen. A
-pattern matches 'FATE OPERATION FILE' of a member of `disk_cause.causes` in `squall replay --format json`. The first
+The table is model-labelled. Each row was written from the engine's source, before any story of that bug was seen. The
+exception is 'pages/overwrites-only-copy', which was widened from a torn write to any interrupted write after its story.
+
+A pattern matches 'FATE OPERATION FILE' of a member of `disk_cause.causes` in `squall replay --format json`. The first
 pattern is the operation of the bug. The second is a step that the same loss may also need. All others are wrong."""
 import re
 
