@@ -222,6 +222,23 @@ static const char *action_text(struct arena *arena, const struct action *action,
     return arena_printf(arena, "%s %s%s", noun != NULL ? noun : action->name, when, length);
 }
 
+/* A rise of a load's own rate has no injection. */
+static void add_rises(struct testing *testing, struct listing *listing)
+{
+    const struct run_spec *spec = testing->judging->asked->cells[0].spec;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_rise rise = spec->loads[i].rise;
+        if (spec_load_has_rise(&spec->loads[i]) && testing->judging->asked->cell_count > 1) {
+            add_item(listing, arena_printf(testing->arena, "rise of '%s'", spec->loads[i].name));
+        } else if (spec_load_has_rise(&spec->loads[i])) {
+            add_item(listing,
+                     arena_printf(testing->arena, "rise of '%s' at %s (for %s)",
+                                  spec->loads[i].name, rounded_text(testing->arena, rise.from_ns),
+                                  rounded_text(testing->arena, rise.until_ns - rise.from_ns)));
+        }
+    }
+}
+
 static void describe_faults(struct testing *testing)
 {
     struct judging *judging = testing->judging;
@@ -243,6 +260,7 @@ static void describe_faults(struct testing *testing)
                      action_text(testing->arena, &actions.items[i], judging->outcome->runs));
         }
     }
+    add_rises(testing, &listing);
     add_line(testing, "faults", &listing);
     if (actions.has_race_search && outcome_is_clean(judging->outcome)) {
         judging_observation(judging, "pauses",

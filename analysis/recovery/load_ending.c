@@ -108,7 +108,7 @@ static bool has_outlasted_faults(const struct ending *ending, const struct calm 
 {
     struct fault_gap harm = {since.until_ns, since.until_ns};
     while (harm.from_ns > since.from_ns && is_harmed(ending, harm.from_ns)) {
-        if (calm_ns(calm, harm, 0) >= VERDICT_LONG_GRACE_NS) {
+        if (calm_ns(calm, harm, 0) >= VERDICT_GRACE_NS) {
             return true;
         }
         harm.from_ns -= max_i64(VERDICT_RELAPSE_NS, (harm.until_ns - harm.from_ns) / 4);

@@ -69,6 +69,14 @@ bool results_has_run(struct results *results, int64_t cell_id, uint64_t seed, bo
     return true;
 }
 
+/* A rise of a load has no injection. Readers still have to know that the run had a trigger. */
+static uint64_t fault_count_of(const struct run_result *result)
+{
+    const bool has_only_rise =
+        result->fault_total == 0 && result->recovery_ns != RESULT_RECOVERY_NO_FAULT;
+    return has_only_rise ? 1 : result->fault_total;
+}
+
 static bool add_run_row(struct results *results, int64_t run_id, int64_t cell_id,
                         const struct run_result *result, struct err *err)
 {
@@ -90,7 +98,7 @@ static bool add_run_row(struct results *results, int64_t run_id, int64_t cell_id
                                       as_count(result->info),
                                       as_integer(result->up_ns),
                                       as_integer(result->measured_ns),
-                                      as_count(result->fault_total),
+                                      as_count(fault_count_of(result)),
                                       as_integer(result->is_metastable),
                                       as_optional(result->recovery_ns)};
     return store_put(

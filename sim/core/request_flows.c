@@ -52,8 +52,9 @@ static void add_loads(struct flows *flows, const struct run_spec *spec, enum flo
 
 void flows_begin(struct flows *flows, const struct run_spec *spec)
 {
-    const bool may_be_disturbed = spec->fault_count > 0 || spec->load_count > 1 ||
-                                  (spec->load_count == 1 && spec_load_has_rise(&spec->loads[0]));
+    const bool has_varying_load =
+        spec->load_count == 1 && spec->loads[0].stage_count + spec->loads[0].access_count > 0;
+    const bool may_be_disturbed = spec->fault_count > 0 || spec->load_count > 1 || has_varying_load;
     *flows = (struct flows){
         .items = flows->items, .backlog = flows->backlog, .is_wanted = flows->is_wanted};
     vec_clear(&flows->backlog);

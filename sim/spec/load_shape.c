@@ -4,6 +4,7 @@
  * checked on its last steady stretch, and any higher rate before that stretch is a rise. A rise is
  * a trigger, like a fault that multiplies the load. The run without it has at most the steady rate,
  * and a longer run holds that rate. A load that still grows at its end is held at its last rate.
+ * Once a load is back at its rate before the rise, a lower stretch only fades it out.
  *
  * Example: the stages go from 100/s to 400/s at 20 s, back to 100/s at 30 s, and from 60 s on down
  * to 0. The rise lasts from 20 s to 30 s, and the load is steady until 60 s. */
@@ -37,19 +38,37 @@ static bool is_alike(int64_t one, int64_t other)
            min_i64(one, other);
 }
 
-/* Only falling stages may follow the steady one. */
+/* A stage that loses at most half of its rate does not fade out. */
+static bool is_mild_decline(int64_t from, int64_t to, int64_t duration_ns)
+{
+    return to < from && 2 * to >= from && duration_ns >= VERDICT_LONG_GRACE_NS;
+}
+
+/* Only falling stages and a cool-down may follow the steady one. */
 static struct steady_stage steady_stage_of(const struct spec_load *load, int64_t limit_ns)
 {
     struct steady_stage steady = {0};
     bool is_growing = false;
     int64_t from = first_level(load);
     int64_t at_ns = load->start_ns;
+    int64_t peak = from;
+    int64_t usual = 0; /* the steady rate before the peak */
     for (uint32_t i = 0; i < load->stage_count && at_ns < limit_ns; i++) {
         const struct spec_stage *stage = &load->stages[i];
         const int64_t to = stage->target_per_1000s;
         at_ns += stage->duration_ns;
-        const bool is_steady = is_alike(from, to) && stage->duration_ns >= VERDICT_RELAPSE_NS;
-        if (is_steady || to > from) {
+        usual = to > peak && steady.count > 0 && !is_growing ? steady.highest : usual;
+        peak = max_i64(peak, to);
+        const bool has_steady = steady.count > 0 && !is_growing;
+        const bool is_back =
+            has_steady && (steady.highest <= usual || is_alike(steady.highest, usual));
+        const bool is_cool_down = is_back && to < steady.highest && !is_alike(to, steady.highest);
+        const bool has_left_peak =
+            !is_alike(from, peak) && (!has_steady || is_alike(steady.highest, peak));
+        const bool is_steady =
+            (is_alike(from, to) && stage->duration_ns >= VERDICT_RELAPSE_NS) ||
+            (has_left_peak && is_mild_decline(from, to, stage->duration_ns));
+        if ((is_steady && !is_cool_down) || to > from) {
             steady = (struct steady_stage){i + 1, min_i64(at_ns, limit_ns), max_i64(from, to)};
             is_growing = !is_steady;
         } else if (is_growing && to < from) {
@@ -75,6 +94,7 @@ static struct load_shape shape_of_stages(const struct spec_load *load, int64_t l
         at_ns += stage->duration_ns;
         from = stage->target_per_1000s;
     }
+    shape.rate_per_1000s = steady.count > 0 && !spec_load_is_closed(load) ? from : 0;
     return shape;
 }
 
@@ -120,6 +140,12 @@ struct bins {
     uint32_t first_steady; /* after the last high one; 0: none is high */
     uint32_t steady_end;   /* after the last one that is not low */
 };
+
+/* A shorter stretch shows no rate. That of a single request would be one per nanosecond. */
+static bool has_steady_stretch(const struct bins *bins)
+{
+    return ((int64_t)bins->steady_end - bins->first_steady) * bins->width_ns >= VERDICT_RELAPSE_NS;
+}
 
 static uint32_t requests_before(const struct spec_load *load, int64_t at_ns)
 {
@@ -171,14 +197,25 @@ static struct bins count_bins(const struct spec_load *load, int64_t length_ns, i
         bins.starts[i] = requests_before(load, min_i64(i * bins.width_ns, length_ns));
     }
     bins.usual = median_of(&bins);
+    /* A bump at the very end must not hide the stretch after an earlier rise. */
+    uint32_t earlier_first = 0;
+    uint32_t earlier_end = 0;
     for (uint32_t i = 0; i < bins.count; i++) {
         const uint32_t own = requests_in(&bins, i);
         if (!is_unusual(own, bins.usual)) {
             bins.steady_end = i + 1;
         } else if (own > bins.usual) {
+            if (bins.first_steady > 0 && has_steady_stretch(&bins)) {
+                earlier_first = bins.first_steady;
+                earlier_end = bins.steady_end;
+            }
             bins.first_high = bins.first_steady == 0 ? i : bins.first_high;
             bins.first_steady = i + 1;
         }
+    }
+    if (earlier_end > 0 && !has_steady_stretch(&bins)) {
+        bins.first_steady = earlier_first;
+        bins.steady_end = earlier_end;
     }
     return bins;
 }
@@ -212,12 +249,11 @@ static struct load_shape shape_of_log(const struct spec_load *load, int64_t limi
 {
     const struct bins bins = bins_of(load, limit_ns);
     struct load_shape shape = {0};
-    /* A shorter stretch shows no rate. That of a single request would be one per nanosecond. */
-    const int64_t steady_ns = ((int64_t)bins.steady_end - bins.first_steady) * bins.width_ns;
-    if (bins.usual == 0 || steady_ns < VERDICT_RELAPSE_NS) {
+    if (bins.usual == 0 || !has_steady_stretch(&bins)) {
         return shape;
     }
     shape.steady_until_ns = min_i64(load->start_ns + (bins.steady_end * bins.width_ns), limit_ns);
+    shape.rate_per_1000s = (int64_t)((__int128)bins.usual * 1000 * NS_PER_S / bins.width_ns);
     if (bins.first_steady > 0) {
         shape.rise = (struct spec_rise){load->start_ns + (bins.first_high * bins.width_ns),
                                         load->start_ns + (bins.first_steady * bins.width_ns)};
@@ -280,7 +316,9 @@ struct load_shape load_shape_of(const struct run_spec *spec, const struct spec_l
     if (load->access_count > 0) {
         return shape_of_log(load, spec->limit_ns);
     }
-    return (struct load_shape){.steady_until_ns = min_i64(spec_load_end(load), spec->limit_ns)};
+    return (struct load_shape){.steady_until_ns = min_i64(spec_load_end(load), spec->limit_ns),
+                               .rate_per_1000s =
+                                   spec_load_is_closed(load) ? 0 : load->rate_per_1000s};
 }
 
 static bool is_steady(const struct run_spec *spec, uint32_t load)

@@ -11,6 +11,7 @@
 struct load_shape {
     struct spec_rise rise;   /* before the last steady stretch */
     int64_t steady_until_ns; /* the end of that stretch, at most the time limit; 0: there is none */
+    int64_t rate_per_1000s;  /* in that stretch; 0: unknown, as for a closed load */
 };
 
 struct load_shape load_shape_of(const struct run_spec *spec, const struct spec_load *load);

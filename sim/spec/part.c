@@ -6,6 +6,7 @@
 #include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/spec/fault_background.h"
+#include "sim/spec/load_shape.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
@@ -213,16 +214,27 @@ int64_t part_kept_millionths(const struct run_spec *spec)
     return kept;
 }
 
+/* The requests per second that the threshold counts in a lasting state. A closed load adds none,
+ * because its rate is not known here. */
+static double steady_rate(const struct run_spec *spec, const struct spec_threshold *threshold)
+{
+    int64_t rate_per_1000s = 0;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (load_shape_is_held(spec, i) && counts_failures(spec, threshold, &spec->loads[i])) {
+            rate_per_1000s += load_shape_of(spec, &spec->loads[i]).rate_per_1000s;
+        }
+    }
+    return (double)rate_per_1000s / 1000;
+}
+
 /* The value of a threshold's metric in a lasting state. Below 0: the metric does not show it. */
 static double lasting_value(const struct run_spec *spec, const struct spec_threshold *threshold,
                             double failed)
 {
     const struct threshold *limit = &threshold->limit;
-    const struct spec_load *load = &spec->loads[0];
-    if (limit->metric == THRESHOLD_GOODPUT) { /* only a single constant rate is known here */
-        return spec->load_count == 1 && load->executor == SPEC_CONSTANT_ARRIVAL_RATE
-                   ? (1 - failed) * (double)load->rate_per_1000s / 1000
-                   : limit->value;
+    if (limit->metric == THRESHOLD_GOODPUT) {
+        const double rate = steady_rate(spec, threshold);
+        return rate > 0 ? (1 - failed) * rate : -1;
     }
     if (limit->metric == THRESHOLD_FAILURES) {
         return threshold->status == NULL && limit->aggregation == THRESHOLD_RATE ? failed : -1;

@@ -8,8 +8,8 @@
  *
  * 1. The suspect run is repeated for twice as long, with steady loads and no further fault. If it
  *    recovers, the recovery was only slow.
- * 2. It is repeated without the temporary trouble. If that run suffers too, a lasting fault or an
- *    overload explains the harm, and the verdict stays.
+ * 2. It is repeated without the temporary trouble. If that run suffers too, a lasting fault can
+ *    explain the harm, and the verdict stays. Without such a fault, the load is untested.
  * 3. The first repetition is extended to the least time for a recovery, and further while its
  *    backlog drains. Step 2 is then repeated at that length.
  * 4. If it still has not recovered, the run fails. The other arms of a recovery test, with a tenth
@@ -25,6 +25,7 @@
 #include "analysis/metastability/trigger.h"
 #include "analysis/metastability/work_summary.h"
 #include "analysis/outcome/asked.h"
+#include "analysis/recovery/recovery_review.h"
 #include "analysis/recovery/recovery_rule.h"
 #include "analysis/run/fact.h"
 #include "analysis/run/run_verdict.h"
@@ -183,6 +184,14 @@ static bool has_healthy_control(struct diagnosis *diagnosis)
     return arms->control->is_cut || 2 * usual >= UNITS_RATIO_ONE;
 }
 
+/* The system also fails without the temporary trouble. It must not pass for that reason. */
+static void doubt_unless_changed(const struct diagnosis *diagnosis, struct run_result *result)
+{
+    if (!recovery_has_lasting_fault(&diagnosis->request->cell->spec)) {
+        observations_doubt_recovery(diagnosis->test, result);
+    }
+}
+
 static void await_recovery(struct diagnosis *diagnosis)
 {
     int64_t until_ns = 0;
@@ -304,7 +313,9 @@ static void prove(struct diagnosis *diagnosis, struct run_result *result)
         /* Only the longest run has recovered. It was the last one. */
         take_recovery(diagnosis, &diagnosis->arms.result, metastability_outcome(&proof)->after_ns,
                       result);
-    } else if (!is_served(diagnosis) && proof.metastability != METASTABILITY_UNSTABLE) {
+    } else if (!is_served(diagnosis) && proof.metastability == METASTABILITY_UNSTABLE) {
+        doubt_unless_changed(diagnosis, result);
+    } else if (!is_served(diagnosis)) {
         observations_doubt_recovery(test, result);
     }
     result_release(&proof);
@@ -316,6 +327,7 @@ static void diagnose(struct diagnosis *diagnosis, struct run_result *result)
     run_doubled(diagnosis, result->suspect_until_ns + VERDICT_STABLE_NS);
     const bool needs_control = !is_served(diagnosis) && !is_cut(diagnosis);
     if (needs_control && !has_healthy_control(diagnosis)) {
+        doubt_unless_changed(diagnosis, result);
         return;
     }
     await_recovery(diagnosis);
@@ -324,6 +336,7 @@ static void diagnose(struct diagnosis *diagnosis, struct run_result *result)
                                     max_i64(test->metastability.control_ns, 2 * test->limit_ns);
     if (has_outrun_control && !is_served(diagnosis) && !is_cut(diagnosis) &&
         !has_healthy_control(diagnosis)) {
+        doubt_unless_changed(diagnosis, result);
         return;
     }
     /* The arms cannot tell a harm that the scenario allows from the others. */

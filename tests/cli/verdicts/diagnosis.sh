@@ -58,6 +58,14 @@ for rate in 48 49; do
         --set system.options.queueLimit=0 --set load.users.rate=$rate/s --set faults.stall.duration=10s
 done
 
+# At this load, the run without the pause collapses too. That does not acquit the system.
+expect_outcome 3 '.findings == []' -- storm --set 'load.users={rate: 49/s, arrivals: poisson}' --set client.retry.backoff=none \
+    --set faults.stall.at=5s --set time.limit=10s --set system.options.queueLimit=0 --set client.timeout=500ms
+
+# Random pauses leave few calm seconds before the end, but the storm outlasts them.
+expect_outcome 1 "$metastable" -- storm --set time.limit=24s \
+    --set 'faults=[{name: stall, kind: NodeChaos, action: pause, every: 7s, duration: 3s, between: [10s, 22s]}]'
+
 # ---------------------------------------------------------------------------------------------- stages
 spike='{duration: 1s, target: 30/s}, {duration: 9s, target: 30/s}, {duration: 1s, target: 200/s}, {duration: 1s, target: 200/s}, {duration: 1s, target: 30/s}'
 staged()
@@ -68,8 +76,26 @@ fading='{duration: 20s, target: 30/s}, {duration: 10s, target: 0/s}'
 expect_outcome 1 "$metastable" -- staged "$fading"
 expect_outcome 1 "$metastable" -- staged "$fading" --set metastability.trigger=users
 expect 0 -- staged "$fading" --set client.retry.maxAttempts=1
-expect 0 -- staged '{duration: 10s, target: 0/s}'
+expect_outcome 3 '.findings == []' -- staged '{duration: 10s, target: 0/s}'
+expect 0 -- staged '{duration: 10s, target: 0/s}' --set system.options.queueLimit=10
 snapshot no-steady-stage answer
+# A cool-down is no mitigation, and a mild decline is steady enough.
+for rest in '{duration: 25s, target: 30/s}, {duration: 1s, target: 2/s}, {duration: 20s, target: 2/s}' '{duration: 45s, target: 20/s}'; do
+    expect_outcome 1 "$metastable" -- staged "$rest"
+    expect 0 -- staged "$rest" --set client.retry.maxAttempts=1
+done
+# The recovery from a rise has a time, as that from a fault has.
+expect_outcome 99 '.cells[0].recovery_s | between(10; 20)' -- staged "$fading" --set client.retry.maxAttempts=1 \
+    --set 'thresholds={recovery: ["max < 1s"]}'
+# The goodput before the collapse meets this threshold, but the lasting state does not.
+goodput='thresholds={goodput: ["rate > 3/s"]}'
+expect_outcome 1 "$metastable" -- staged "$fading" --set "$goodput"
+expect_outcome 1 "$metastable" -- storm --set 'load={web: {rate: 20/s}, mobile: {rate: 10/s}}' --set "$goodput"
+# No trigger explains this collapse.
+expect_outcome 3 '.findings == []' -- staged '{duration: 1s, target: 30/s}, {duration: 1s, target: 210/s}, {duration: 45s, target: 210/s}'
+# A bump in a log's last seconds does not hide the earlier spike.
+awk 'BEGIN { print "time,key"; for (t = 0; t < 60; t += 1 / (t >= 10 && t < 14 ? 200 : t >= 58 ? 70 : 30)) printf "%.3fs,a\n", t }' >bump.log
+expect_outcome 1 "$metastable" -- storm --set 'faults=[]' --set time.limit=60s --set 'load={users: {replay: {file: bump.log}}}'
 # A log of one request has no rate to hold, and overloads nothing.
 printf 'time,key\n120ms,a\n' >one.log
 expect_outcome 3 '.findings == []' -- storm --set 'load={users: {replay: {file: one.log}}}' --set metastability.trigger=stall
