@@ -5,6 +5,7 @@
 #include "analysis/figures/replay_commands.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/program.h"
 #include "sim/spec/site.h"
 
 #include <limits.h>
@@ -66,7 +67,7 @@ const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
 const char *judging_with_reset(struct judging *judging, const struct outcome_failure *failure)
 {
     const struct run_spec *spec = judging->asked->cells[failure->cell].spec;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
+    for (uint32_t i = 0; i < spec->fault_count && !spec_has_programs(spec); i++) {
         const struct spec_fault *fault = &spec->faults[i];
         const double after_s = failure->at_s - (double)fault->at_ns / 1e9;
         if (spec_mix_is_repair(fault) && fault->mixed->set[0] == '\0' && after_s > -1e-6 &&

@@ -130,9 +130,10 @@ void net_break(struct net *net, sq_node one, sq_node other);
 struct net_chooser {
     bool (*is_chosen)(void *context, const struct flow *flow);
     void *context;
-    bool needs_backoff; /* it gets only the connections in retransmission backoff */
 };
 void net_break_private(struct net *net, struct net_way way, struct net_chooser chooser);
+/* Ends the retransmission backoff of those private connections, in both directions. */
+void net_hurry_private(struct net *net, struct net_way way);
 /* All cuts are over, and nobody is to wait for the timers that they have doubled. */
 void net_hurry(struct net *net);
 /* A fault has just ended. TCP backoff can keep its connections silent for much longer. */

@@ -51,6 +51,8 @@ void tcp_release(struct tcp *tcp);
 /* Resets both directions of the private connections that the chooser selects. It is asked once for
  * each connection. `there` and `back` are the shared connections of two opposite links, or NULL. */
 void tcp_reset_private(struct tcp *there, struct tcp *back, struct net_chooser chooser);
+/* tcp_hurry for the private connections alone. `shared` may be NULL. */
+void tcp_hurry_private(struct tcp *shared);
 /* The sending host lost power: tcp_end and tcp_release for all private connections. */
 void tcp_end_private(struct tcp *shared);
 /* How long messages have been waiting without any acknowledgement; -1: none is waiting. */

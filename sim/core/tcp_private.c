@@ -88,14 +88,9 @@ static void cut_flow(struct tcp *shared, const struct flow *flow)
     }
 }
 
-static bool has_backed_off(struct tcp *shared, const struct flow *flow)
+void tcp_hurry_private(struct tcp *shared)
 {
-    bool has_any = false;
-    for (struct tcp *tcp = first_private(shared); tcp != NULL; tcp = tcp->sibling) {
-        has_any |=
-            flow_is_same(&tcp->owner.flow, flow) && tcp_waited_ns(tcp) >= 0 && tcp->timeouts > 0;
-    }
-    return has_any;
+    tcp_hurry(first_private(shared));
 }
 
 void tcp_reset_private(struct tcp *there, struct tcp *back, struct net_chooser chooser)
@@ -105,8 +100,6 @@ void tcp_reset_private(struct tcp *there, struct tcp *back, struct net_chooser c
         for (struct tcp *tcp = first_private(links[i]); tcp != NULL; tcp = tcp->sibling) {
             const struct flow reply = flow_reply(&tcp->owner.flow);
             if (is_claimed(tcp) && (i == 0 || !has_claimed(there, &reply)) &&
-                (!chooser.needs_backoff || has_backed_off(links[i], &tcp->owner.flow) ||
-                 has_backed_off(links[1 - i], &reply)) &&
                 chooser.is_chosen(chooser.context, &tcp->owner.flow)) {
                 cut_flow(links[i], &tcp->owner.flow);
                 cut_flow(links[1 - i], &reply);

@@ -261,10 +261,13 @@ static void reset_pair(struct fault_process *process, endpoint one, endpoint oth
     const endpoint last = one > other ? one : other;
     const endpoint first = one > other ? other : one;
     const struct net_way way = {one, other};
-    /* The repair must not wake a program that waits on a dead connection. */
-    net_break_private(
-        world->net, way,
-        (struct net_chooser){is_flow_reset, process, spec_mix_is_repair(process->fault)});
+    /* A program may not tolerate a reset, or may need one to notice a dead connection. The repair
+     * of the mix must decide neither, so it only ends the backoff of such connections. */
+    if (spec_mix_is_repair(process->fault)) {
+        net_hurry_private(world->net, way);
+    } else {
+        net_break_private(world->net, way, (struct net_chooser){is_flow_reset, process});
+    }
     if (process->fault->port_count > 0 &&
         !spec_fault_has_port(process->fault, client_port_of(world, way))) {
         return;

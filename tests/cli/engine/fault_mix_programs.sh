@@ -42,4 +42,20 @@ expect 0 newAddress oom-kill minSize -- drawn --set 'system.faultModel.tolerates
 expect 0 '!newAddress|oom-kill|minSize' -- drawn
 expect 2 @empty-fault-mix -- squall check peers.yaml --set 'checks=[]' --set 'system={model: quorum, nodes: 3, faultModel: {tolerates: [dns, new-address, firewall, oom-kill]}}'
 
+# This program survives any partition of the mix, but no reset. The end of the faults must not close its connection.
+cat >steady.py <<'END'
+import socket, sys, time
+if sys.argv[1] == '1':
+    link = socket.create_server(('', 7000)).accept()[0]
+    while link.recv(100):
+        pass
+    sys.exit('closed')
+time.sleep(0.2)
+link = socket.create_connection(('n1', 7000))
+while link.send(b'x'):
+    time.sleep(0.1)
+END
+expect_outcome 0 'any(.faults[]; .action == "partition" and .changed > 0)' -- squall run peers.yaml --allow-processes -j1 --recheck 0% \
+    --set 'system.options.command[2]=./steady.py' --set 'system.faultModel.tolerates=[partition]' --set time.warmup=1s --seed 24,31,49 --out steady
+
 finish
