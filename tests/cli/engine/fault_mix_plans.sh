@@ -92,6 +92,9 @@ upgrade='--set=system.options.upgrade=[python3, -S, ./store.py, new]'
 expect_outcome 0 'any(.faults[]; .action == "upgrade" and .changed == 3)' -- \
     search --seed 2 "$upgrade" --set system.nodes=3 --set 'system.options.replicas={hold: none}' --set 'faultMix={skip: [kill-many, upgrade-kill]}'
 expect_outcome 1 '.findings[0].check == "process.runs"' -- search --seed 2 '--set=system.options.upgrade=[python3, -S, -c, exit(3)]'
+# The program gets its own grace period, so the upgrade meets a crash at the end of a slow stop.
+slow_stop='--set=system.options.command=[sh, -c, "trap '\''sleep 1; kill -SEGV $$'\'' TERM; python3 -S ./store.py & wait"]'
+expect_outcome 1 '.findings[0].check == "process.runs"' -- search --seed 2 "$upgrade" "$slow_stop" --set 'faultMix={skip: [kill-many, upgrade-kill]}'
 expect 0 mix-upgrade -- drawn 2 "$upgrade"
 expect 0 '!mix-upgrade' -- drawn 2
 expect 0 '!mix-upgrade' -- drawn 2 "$upgrade" --set 'faultMix={skip: [upgrades]}'
