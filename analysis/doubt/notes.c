@@ -42,10 +42,12 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                            (long long)judging->outcome->cells[cell].runs);
     const char *text = arena_printf(arena, "%s: %s (%lld %s%s)", values[3].text, values[7].text,
                                     count, count == 1 ? "time" : "times", runs);
-    /* The other faults of the mix make its commands fail at times, but not every time. */
+    /* The faults of the mix make commands fail at times, but not every time. A command of the
+     * scenario's own may fail only as rarely as a seed may be inconclusive. */
     const bool is_mixed = judging->asked->cells[cell].spec->mix != NULL &&
                           kind == INTERFERENCE_FAILED_COMMAND &&
-                          strncmp(subject, SPEC_MIX_PREFIX, strlen(SPEC_MIX_PREFIX)) == 0;
+                          (strncmp(subject, SPEC_MIX_PREFIX, strlen(SPEC_MIX_PREFIX)) == 0 ||
+                           count * VERDICT_INCONCLUSIVE_ONE_IN <= values[8].integer);
     const bool has_succeeded = count < values[8].integer;
     const bool is_excused = is_mixed && (has_succeeded || values[5].integer < VERDICT_FAILURES_MIN);
     if (is_mixed) {
