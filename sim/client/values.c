@@ -13,6 +13,8 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 
+#include <string.h>
+
 #define MARK_SIZE     3
 #define SEVERAL_SIZES 0 /* in `sent`: a tier has forwarded the value with another size */
 
@@ -77,6 +79,17 @@ static size_t count_equal(const struct value *value, struct sq_buffer bytes)
         count++;
     }
     return count;
+}
+
+bool value_is_within(const char *text)
+{
+    for (const char *at = text; (at = strpbrk(at, "0123456789")) != NULL; at++) {
+        if (strncmp(at + 1, marks[VALUE_LETTERS], MARK_SIZE) == 0 ||
+            strncmp(at + 1, marks[VALUE_WORD], MARK_SIZE) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void values_release(struct values *values)

@@ -49,6 +49,8 @@ struct value_reading {
 uint32_t value_digit_count(uint64_t number);
 /* Writes value->size bytes, without a NUL. */
 void value_write(const struct value *value, char *bytes);
+/* True if the text has a number with the mark that precedes random letters. */
+bool value_is_within(const char *text);
 
 void values_release(struct values *values);
 void values_on_send(struct values *values, const struct value *value);

@@ -85,14 +85,14 @@ static const struct schema_key request_keys[] = {
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
      .description = "Texts that mean that the key of a read does not exist, with {key} replaced. A "
-                    "response whose body contains one counts like a 404, whatever its status",
+                    "response whose body contains one counts like a 404, unless its status is "
+                    "502, 503 or 504",
      .example = "no such key"},
     {.name = "failed",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
      .description = "Texts that mean an error. A response that has a status in 'success' and "
-                    "contains one is counted as the error wrong-content, unless 'missing' applies. "
-                    "Except in a read, the text must lie in the first 2 KiB of the body",
+                    "contains one is counted as the error wrong-content, unless 'missing' applies",
      .example = "Error"},
     {.name = "minSize",
      .type = SCHEMA_SIZE,

@@ -10,6 +10,7 @@
 #include "sim/client/session.h"
 #include "sim/host/program/first_reply.h"
 #include "sim/host/program/program_load.h"
+#include "sim/client/values.h"
 #include "sim/host/program/program_values.h"
 #include "sim/host/traffic/reached.h"
 #include "sim/process/protocol/http.h"
@@ -255,20 +256,28 @@ static void return_value(struct slot *slot, uint64_t value)
     finish(slot, (struct sq_reply_options){.status = SQ_OK, .data = &reply, .size = sizeof(reply)});
 }
 
-/* A step of a login has its own request, without these texts. */
-static bool is_missing_key(const struct slot *slot, const char *body)
+/* squall's own values have random letters, which can spell any short text. */
+static bool is_written_value(const struct slot *slot, const char *body)
 {
-    return slot->call.status == 404 || slot->call.status == 410 ||
-           has_any_text(slot, slot->request.missing, body);
+    return slot->request.operation == SPEC_HTTP_READ && value_is_within(body);
 }
 
-static void succeed(struct slot *slot, const char *body)
+/* A server that is unavailable cannot know whether the key exists, whatever its error says. A step
+ * of a login has its own request, without these texts. */
+static bool says_key_is_missing(const struct slot *slot, const char *body)
+{
+    const bool is_unavailable = slot->call.status >= 502 && slot->call.status <= 504;
+    return !is_unavailable && has_any_text(slot, slot->request.missing, body) &&
+           !is_written_value(slot, body);
+}
+
+static void succeed(struct slot *slot, const char *body, bool says_missing)
 {
     const struct spec_http_request *request = slot->turn.asked;
     uint64_t value = 0;
     const bool has_text = program_values_have_text(slot->process->env);
-    if (request->operation == SPEC_HTTP_READ && !slot->turn.is_find &&
-        !is_missing_key(slot, body) &&
+    const bool is_missing = says_missing || slot->call.status == 404 || slot->call.status == 410;
+    if (request->operation == SPEC_HTTP_READ && !slot->turn.is_find && !is_missing &&
         !(has_text ? read_text(slot, body, &value) : read_value(slot, body, &value))) {
         char problem[256];
         (void)snprintf(
@@ -311,11 +320,11 @@ static const char *failed_key(const struct slot *slot, const char *body)
     if (is_compressed(slot)) {
         return NULL;
     }
-    return size < request->size_min                             ? "minSize"
-           : request->size_max != 0 && size > request->size_max ? "maxSize"
-           : http_content_missing(&slot->content) != NULL       ? "contains"
-           : has_any_text(slot, request->failed, body)          ? "failed"
-                                                                : NULL;
+    return size < request->size_min                                                     ? "minSize"
+           : request->size_max != 0 && size > request->size_max                         ? "maxSize"
+           : http_content_missing(&slot->content) != NULL                               ? "contains"
+           : has_any_text(slot, request->failed, body) && !is_written_value(slot, body) ? "failed"
+                                                                                        : NULL;
 }
 
 static uint32_t code_of_wrong_content(const struct slot *slot)
@@ -461,7 +470,7 @@ static void on_response(struct http_call *call, enum http_event event, const cha
         return;
     }
     const bool is_login = slot->turn.login_step > 0;
-    const bool says_missing = has_any_text(slot, slot->request.missing, text);
+    const bool says_missing = says_key_is_missing(slot, text);
     const bool is_listed = says_missing || has_listed_status(slot);
     const char *failed = is_listed && !says_missing ? failed_key(slot, text) : NULL;
     const bool is_expected = is_listed && failed == NULL;
@@ -483,7 +492,7 @@ static void on_response(struct http_call *call, enum http_event event, const cha
         return;
     }
     if (result == SESSION_SUCCEEDED) {
-        succeed(slot, text);
+        succeed(slot, text, says_missing);
         return;
     }
     const bool is_wrong = failed != NULL;
@@ -534,8 +543,9 @@ static void expect_response(struct slot *slot)
 {
     const struct spec_http_request *request = &slot->request;
     slot->call.is_head = strcmp(request->method, "HEAD") == 0;
-    slot->call.body_max = request->operation == SPEC_HTTP_READ || slot->session != NULL
-                              ? READ_BYTES_MAX
+    const bool needs_whole_body =
+        request->operation == SPEC_HTTP_READ || slot->session != NULL || request->failed.count > 0;
+    slot->call.body_max = needs_whole_body    ? READ_BYTES_MAX
                           : slot->call.is_aws ? HTTP_ERRORS_BODY_MAX
                                               : HTTP_CONTENT_START_SIZE;
     slot->headers.size = 0;
