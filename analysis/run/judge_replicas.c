@@ -141,6 +141,21 @@ static bool may_hide_loop(const struct review *review)
            review->store->complete_after_ns >= VERDICT_LAG_NS;
 }
 
+/* The first listed check that forbids a lost write, or NULL. */
+static const char *find_durability_check(const struct run_spec *spec)
+{
+    const char *found = NULL;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        const struct spec_check *check = &spec->checks[i];
+        const bool is_better = found == NULL || strcmp(check->name, SPEC_LOST_WRITES_CHECK) == 0;
+        if (check->word == SPEC_ALWAYS && is_better &&
+            (checks_evidence(check->name) & EVIDENCE_READ_AFTER_CRASH) != 0) {
+            found = check->name;
+        }
+    }
+    return found;
+}
+
 static void review_copies(struct review *review)
 {
     const struct run_spec *spec = review->judge->run.spec;
@@ -168,7 +183,11 @@ static void review_copies(struct review *review)
             decide_copies(review, spec->checks[i].name);
         }
     }
-    if (!is_excused && !review->has_failed && !spec_lists_replica_check(spec)) {
+    /* `shrink` may have removed the step that joins the replicas again, such as a demotion. */
+    const bool asks_only_for_writes =
+        spec->regression.is_asked && find_durability_check(spec) != NULL;
+    if (!is_excused && !review->has_failed && !spec_lists_replica_check(spec) &&
+        !asks_only_for_writes) {
         decide_copies(review, SPEC_REPLICAS_CHECK);
     }
 }
@@ -208,21 +227,6 @@ static void review_failover(struct review *review)
     } else if (failover->state != FAILOVER_DONE && judge_first_violation(review->judge) == NULL) {
         add_note(review, INTERFERENCE_UNTESTED_FAILOVER);
     }
-}
-
-/* The first listed check that forbids a lost write, or NULL. */
-static const char *find_durability_check(const struct run_spec *spec)
-{
-    const char *found = NULL;
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        const struct spec_check *check = &spec->checks[i];
-        const bool is_better = found == NULL || strcmp(check->name, SPEC_LOST_WRITES_CHECK) == 0;
-        if (check->word == SPEC_ALWAYS && is_better &&
-            (checks_evidence(check->name) & EVIDENCE_READ_AFTER_CRASH) != 0) {
-            found = check->name;
-        }
-    }
-    return found;
 }
 
 static void review_successor(struct review *review)

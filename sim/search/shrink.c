@@ -552,6 +552,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     }
     shrink_pause_times(shrink);
     insist_on(shrink, shrink_leave_room);
+    shrink_aim_at_site(shrink);
 }
 
 /* Each trial that fails needs all arms, so only the faults are reduced. `tip` and `map` then vary

@@ -19,6 +19,7 @@
 #define INSTANTS_MAX 256
 #define SETTLE_NS    (10 * NS_PER_MS) /* time for a process to become ready again */
 #define EARLIER_MAX  10               /* operations */
+#define SITES_TRIED  32
 
 static void add_value(struct shrink_knob *knob, int64_t value, int64_t below)
 {
@@ -621,4 +622,38 @@ void shrink_leave_room(struct shrink *shrink)
         }
         trials_close(&opened);
     }
+}
+
+static bool crashed_at_disk_call(const struct run_spec *original, const char *name)
+{
+    for (uint32_t i = 0; i < original->fault_count && name != NULL; i++) {
+        const struct spec_fault *fault = &original->faults[i];
+        if (strcmp(fault->name, name) == 0) {
+            return fault->when.kind == SPEC_EVENT_IO && fault->when.is_distinct &&
+                   fault->kind == SPEC_NODE_CHAOS;
+        }
+    }
+    return false;
+}
+
+/* The bug may need the crash between two disk calls. At a fixed time, it would miss them once the
+ * code is a millisecond slower. */
+void shrink_aim_at_site(struct shrink *shrink)
+{
+    struct arena *arena = &shrink->arena;
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
+    if (faults == NULL || faults->count != 1 || shrink->threshold != NULL ||
+        !crashed_at_disk_call(shrink->original, tree_edit_text(faults->items[0], "name"))) {
+        return;
+    }
+    const struct yaml_node *base =
+        tree_edit_put(arena, tree_edit_drop(arena, shrink->tree, "faults[0].at"), "time.limit",
+                      duration_text(shrink, shrink->run.limit_ns + SHRINK_ROOM_NS));
+    const struct yaml_node *trees[SITES_TRIED];
+    for (uint32_t i = 0; i < SITES_TRIED; i++) {
+        trees[i] = tree_edit_put(arena, base, "faults[0].when",
+                                 arena_printf(arena, "{io: '*', site: %u}", i + 1));
+    }
+    shrink_attempt(shrink, trees, SITES_TRIED,
+                   &(struct shrink_effort){.seeds = 1, .allows_more_operations = true});
 }

@@ -70,7 +70,9 @@ void shrink_end(struct shrink *shrink);
 /* Lets power losses discard all unsynced data of the user's code, unless the failure needs some of
  * it. */
 void shrink_discard_unsynced(struct shrink *shrink);
-/* The last pass: gives the requests to the user's code time to succeed before the first fault. */
+/* Gives the requests to the user's code time to succeed before the first fault. */
 void shrink_leave_room(struct shrink *shrink);
+/* The last pass: lets a crash that came at a disk site wait for a site again. */
+void shrink_aim_at_site(struct shrink *shrink);
 
 #endif

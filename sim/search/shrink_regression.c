@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#define MARGIN_NS     (SHRINK_ROOM_NS / 2) /* by which a fix may delay a request */
+#define MARGIN_NS     (SHRINK_ROOM_NS / 4) /* by which a fix may delay a request */
 #define WITHIN_NS_MIN (30 * NS_PER_S)
 
 static bool precedes_failure(const struct trials_run *run, int64_t time_ns)
@@ -66,6 +66,20 @@ static const char *subject_of(const struct result_metric *metric, const char *pr
                                                               : NULL;
 }
 
+/* A request with little time around it may fail only because a fix has made it slower. It is listed
+ * if there is no better one, because the test would otherwise pass without any request. */
+static int64_t least_margin_ns(const struct trials_run *run)
+{
+    for (uint32_t i = 0; i < run->metrics.count; i++) {
+        const struct result_metric *metric = vec_at(&run->metrics, i);
+        if (subject_of(metric, REGRESSION_METRIC_SERVED) != NULL &&
+            (int64_t)metric->value >= MARGIN_NS) {
+            return MARGIN_NS;
+        }
+    }
+    return 0;
+}
+
 const struct yaml_node *shrink_regression_add(struct shrink *shrink)
 {
     enum { FAULTS, LOADS, SERVED, LIST_COUNT };
@@ -78,13 +92,14 @@ const struct yaml_node *shrink_regression_add(struct shrink *shrink)
         vec_init(&lists[i], sizeof(const struct yaml_node *), UINT32_MAX);
     }
     list_faults(shrink, &lists[FAULTS]);
+    const int64_t margin_ns = least_margin_ns(run);
     for (uint32_t i = 0; i < run->metrics.count; i++) {
         const struct result_metric *metric = vec_at(&run->metrics, i);
         const char *load = subject_of(metric, REGRESSION_METRIC_SENT);
         const char *kind = subject_of(metric, REGRESSION_METRIC_SERVED);
         if (load != NULL && precedes_failure(run, (int64_t)metric->value)) {
             add_name(shrink, &lists[LOADS], load);
-        } else if (kind != NULL && (int64_t)metric->value >= MARGIN_NS) {
+        } else if (kind != NULL && (int64_t)metric->value >= margin_ns) {
             add_name(shrink, &lists[SERVED], kind);
         }
     }

@@ -37,4 +37,17 @@ patient=(--restart --set disk.default.fsync=2s --set client.timeout=1m --set cli
 advice_works untested-regression squall run s.yaml "${patient[@]}"
 expect 0 -- squall run s.yaml "${patient[@]}"
 
+# The only write comes just before the crash. A test in which it fails has tested nothing.
+scenario async.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system: {model: primary-backup, nodes: 2, options: {acks: async}}
+load: {writes: {rate: 200/s, workload: {recordCount: 1, updateProportion: 100%}}}
+faults: [{name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1001ms, duration: 100ms}]
+checks: [always: no-lost-acked-write]
+seeds: 1..50
+END
+expect 1 -- squall run async.yaml
+expect 0 -- squall shrink out/async -o small.yaml
+expect_outcome 3 'claim("untested-regression: writes/update").status == 3' -- squall run small.yaml --set disk.default.fsync=100ms
+
 finish
