@@ -165,13 +165,17 @@ static bool may_be_measured(const struct spec_fault *fault, const struct timing 
            fault->from_ns < timing->until_ns;
 }
 
-/* Only a seed without an injection shows that `crashAt` has run out of steps or disk sites. */
+/* Only a seed without an injection shows that `crashAt` has run out of steps or disk sites. The
+ * first of them belongs to seed 1. */
 static bool has_steps_left(struct judging *judging, const struct part *part,
                            const struct run_spec *spec)
 {
     const struct outcome_cell *cell = &judging->outcome->cells[part->cell];
+    const struct asked_seeds *seeds = &judging->asked->seeds;
+    uint64_t index = 0;
     return spec->faults[part->index].when.is_numbered && cell->fail == 0 &&
-           timing_of(judging, part, spec).injections >= cell->runs;
+           (timing_of(judging, part, spec).injections >= cell->runs ||
+            !seeds->find(seeds->context, 1, &index));
 }
 
 void observe_fault(struct testing *testing, struct part *part, const struct run_spec *spec)
@@ -196,7 +200,7 @@ void observe_fault(struct testing *testing, struct part *part, const struct run_
             spec->faults[part->index].when.kind == SPEC_EVENT_IO ? "disk sites" : "steps";
         part->gap =
             arena_printf(testing->arena, "the fault '%s' may have %s left", part->name, places);
-        part->remedy = arena_printf(testing->arena, "run more seeds than there are %s", places);
+        part->remedy = arena_printf(testing->arena, "run more seeds than there are %s, from seed 1", places);
     }
     if (part->state != PART_CLEARED || is_checked_after(testing, part, spec, spec->limit_ns)) {
         return;

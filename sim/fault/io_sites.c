@@ -2,6 +2,7 @@
 #include "sim/fault/io_sites.h"
 
 #include "sim/base/hash.h"
+#include "sim/base/order.h"
 #include "sim/fault/process.h"
 #include "sim/host/node.h"
 #include "sim/spec/site.h"
@@ -12,6 +13,7 @@
 
 #define SITES_MAX  1024 /* further sites get no number, and no search then seems complete */
 #define PATH_SHOWN 48
+#define LATE_SITE  2 /* the others are odd */
 
 struct io_call {
     uint64_t kind; /* of the call and its file; 0: there was no call */
@@ -61,6 +63,25 @@ static uint64_t number_of(struct io_sites *sites, uint64_t site)
     return index + 1;
 }
 
+static bool is_awaited(struct fault_process *process, uint64_t site)
+{
+    const struct io_sites *sites = &process->io_sites;
+    const uint64_t number = number_of(&process->io_sites, site);
+    const uint64_t awaited = fault_awaited_count(process);
+    const uint64_t wrapped = sites->wrapped > 0 ? 1 + ((awaited - 1) % sites->wrapped) : awaited;
+    return number != 0 && (number == awaited || number == wrapped);
+}
+
+/* A mistake at a site may lose only later writes, as when a program keeps syncing its old log after
+ * a rotation. So `every-site` also takes the first call in the last quarter of its time range. */
+static bool is_late_in_range(const struct fault_process *process, const struct world *world)
+{
+    const struct spec_fault *fault = process->fault;
+    const int64_t until_ns = min_i64(fault->until_ns, world->limit_ns);
+    return fault->when.is_numbered &&
+           world_now(world) >= until_ns - ((until_ns - fault->from_ns) / 4);
+}
+
 bool io_sites_visit(struct fault_process *process, const struct node *node, const char *path,
                     enum spec_io_call call, bool is_selected)
 {
@@ -82,13 +103,13 @@ bool io_sites_visit(struct fault_process *process, const struct node *node, cons
         sites->wrapped = sites->count;
     }
     const uint64_t site = hash_mix(hash_mix(node->group_index, previous.kind), own.kind) | 1;
-    const uint64_t number = number_of(sites, site);
-    const uint64_t awaited = fault_awaited_count(process);
-    const uint64_t wrapped = sites->wrapped > 0 ? 1 + ((awaited - 1) % sites->wrapped) : awaited;
-    if (number == 0 || (number != awaited && number != wrapped)) {
+    const bool is_due = is_awaited(process, site);
+    const bool is_late = !sites->has_late_site && is_late_in_range(process, world);
+    sites->has_late_site |= is_late;
+    if (!is_due && !(is_late && is_awaited(process, LATE_SITE))) {
         return false;
     }
-    sites->chosen = site;
+    sites->chosen = is_due ? site : LATE_SITE;
     sites->place = describe(node, &own, &previous);
     process->io_kinds.taken_file = io_kinds_of_file(path);
     return true;

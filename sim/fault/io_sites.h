@@ -23,6 +23,7 @@ struct io_sites {
     uint32_t count;
     struct io_call *previous; /* by node */
     uint32_t wrapped;         /* not 0: the number of sites at `wrapAt` */
+    bool has_late_site;
     uint64_t chosen;          /* the site of this run's fault; 0: it has not come */
     const char *place;        /* of it: "after n1 begins to fsync 'log' (previous call: ...)" */
 };

@@ -48,6 +48,16 @@ expect 1 "n2 .* rename 'new-40'" -- squall replay s.yaml --allow-processes --see
 expect 0 -- squall shrink s.yaml --allow-processes --seed 5 "${bug[@]}" --max-runs 5 -o small.yaml
 expect 1 -- squall run small.yaml --allow-processes
 
+# The shrunk test waits for the site, so it still fails if the program has become slower.
+expect 0 -- squall shrink s.yaml --allow-processes --seed 5 "${bug[@]}" -o aimed.yaml
+sed -i 's/time.sleep(1)$/time.sleep(1.02)/' store.py
+expect 1 -- squall run aimed.yaml --allow-processes
+sed -i 's/time.sleep(1.02)$/time.sleep(1)/' store.py
+
+# The program still writes in the last quarter of this range, which gives one more site.
+expect_outcome 0 "$counts == [\"9\", \"9\"]" -- run --set 'faults.crash.between=[500ms, 1500ms]' --out late
+expect_outcome 3 'claim("untested-fault: crash").status == 3' -- run --seed 6..12 --out skipped
+
 expect 2 @inapplicable-key -- run --set faults.crash.action=pause
 expect 3 -- run --set 'faults.crash.between=[2500ms, 3s]'
 
