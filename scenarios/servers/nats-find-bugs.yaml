@@ -35,8 +35,6 @@ knownDefects:
      library: nats-server ..2.10.11, reason: see nats-raft-reset}
   - {signature: process.agrees, after: nats.raft-reset, consequences: missing-evidence,
      library: nats-server ..2.10.11, reason: see nats-raft-reset}
-  - {signature: no-lost-acked-write, after: nats.empty-metadata, consequences: missing-evidence,
-     library: nats-server ..2.9.14, reason: "a new leader does not know the stream yet, see docs/real-bugs.md"}
 accept:
   # After a crash, the stream may serve reads but reject writes until the end.
   - untested-request: writes/update

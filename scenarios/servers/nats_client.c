@@ -13,7 +13,7 @@
 #define STREAM  "KV"
 #define DELETED "deleted" /* as in the key-value store of NATS, a delete is a message */
 
-enum { TIMEOUT_MS = 400, RECONNECT_MS = 100, TEXT_SIZE = 256, SERVERS_MAX = 64 };
+enum { TIMEOUT_MS = 400, RECONNECT_MS = 100, GONE_AFTER_MS = 10000, TEXT_SIZE = 256, SERVERS_MAX = 64 };
 
 static const char *setting(const char *name)
 {
@@ -92,15 +92,25 @@ static void print_value(const char *data, int size)
     putchar('"');
 }
 
+/* A leader of the metadata that has just restarted can deny the stream for a few seconds. */
+static bool is_stream_gone(jsErrCode code)
+{
+    static int64_t since_ms;
+    const bool is_denied = code == JSStreamNotFoundErr;
+    since_ms = !is_denied ? 0 : since_ms != 0 ? since_ms : nats_Now();
+    return is_denied && nats_Now() - since_ms >= GONE_AFTER_MS;
+}
+
 /* The stream's leader serves the read. If the stream is gone, so are its keys. */
 static void read_key(jsCtx *js, const char *subject)
 {
     natsMsg *message = NULL;
     jsErrCode code = 0;
     const natsStatus status = js_GetLastMsg(&message, js, STREAM, subject, NULL, &code);
+    const bool is_gone = status != NATS_TIMEOUT && is_stream_gone(code);
     if (status == NATS_OK) {
         print_value(natsMsg_GetData(message), natsMsg_GetDataLength(message));
-    } else if (code == JSNoMessageFoundErr || code == JSStreamNotFoundErr) {
+    } else if (code == JSNoMessageFoundErr || is_gone) {
         printf("\"type\":\"ok\",\"value\":null");
     } else {
         print_error("fail", status);
