@@ -65,9 +65,8 @@ static struct steady_stage steady_stage_of(const struct spec_load *load, int64_t
         const bool is_cool_down = is_back && to < steady.highest && !is_alike(to, steady.highest);
         const bool has_left_peak =
             !is_alike(from, peak) && (!has_steady || is_alike(steady.highest, peak));
-        const bool is_steady =
-            (is_alike(from, to) && stage->duration_ns >= VERDICT_RELAPSE_NS) ||
-            (has_left_peak && is_mild_decline(from, to, stage->duration_ns));
+        const bool is_steady = (is_alike(from, to) && stage->duration_ns >= VERDICT_RELAPSE_NS) ||
+                               (has_left_peak && is_mild_decline(from, to, stage->duration_ns));
         if ((is_steady && !is_cool_down) || to > from) {
             steady = (struct steady_stage){i + 1, min_i64(at_ns, limit_ns), max_i64(from, to)};
             is_growing = !is_steady;
