@@ -35,6 +35,8 @@ knownDefects:
      library: nats-server ..2.10.11, reason: see nats-raft-reset}
   - {signature: process.agrees, after: nats.raft-reset, consequences: missing-evidence,
      library: nats-server ..2.10.11, reason: see nats-raft-reset}
+  - {signature: no-lost-acked-write, after: nats.snapshot-sent,
+     library: nats-server ..2.10.18, reason: "a restarted replica forgets its catch-up, see docs/real-bugs.md"}
 accept:
   # After a crash, the stream may serve reads but reject writes until the end.
   - untested-request: writes/update

@@ -39,6 +39,7 @@ system:
           # The last alternative is an entry of another term at the same index.
           nats.log-conflict: ' - S-.*(pindex less than(/equal to)? ours|Truncating and repairing WAL|did not match [0-9]+ ([0-9]+) with [0-9]+ \3$)'
           nats.raft-reset: Resetting stream cluster state
+          nats.snapshot-sent: ' - S-.*Snapshot sent'
         roles:  # in the stream's Raft group, whose name starts with S-
           leader: [' - S-.*Switching to leader', ^single server]
           candidate: ' - S-.*Switching to candidate'
