@@ -57,7 +57,8 @@ enum {
     AT_SIGNATURE,
     AT_STACK,
     AT_SPOILED, /* the digest of the run that this known bug spoiled, or NULL */
-    AT_RUN
+    AT_RUN,
+    AT_ORD
 };
 
 /* Violations are ordered by time. Of simultaneous ones, the known ones come first, and then the
@@ -71,10 +72,10 @@ static const char violations_sql[] =
     "json_extract(v.detail, '$.signature'), ifnull(json_extract(v.detail, '$.stack'), ''), "
     "iif(v.known, (SELECT n.text FROM note n WHERE n.run_id=v.run_id AND "
     "n.kind='" NOTE_SPOILED_WORD "' AND "
-    "instr(json_extract(v.detail, '$.signature'), n.subject)=1), NULL), r.run_id "
+    "instr(json_extract(v.detail, '$.signature'), n.subject)=1), NULL), r.run_id, v.ord "
     "FROM violation v CROSS JOIN run r "
     "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
-    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '', NULL, run_id "
+    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '', NULL, run_id, 0 "
     "FROM run r "
     "WHERE verdict<>'pass' AND verdict='error'";
 
@@ -169,7 +170,8 @@ static enum finding_cause cause_of(struct judging *judging, const struct query_r
 static const char *replay_of(struct judging *judging, const struct query_rows *row)
 {
     const struct results_value *values = row->values;
-    const char *replay = query_replay(judging->query, row->cell, values[AT_SEED].text);
+    const char *replay = query_replay_violation(judging->query, row->cell, values[AT_SEED].text,
+                                                (uint32_t)values[AT_ORD].integer);
     if (values[AT_SPOILED].type == RESULTS_NULL || replay[0] == '\0') {
         return replay;
     }

@@ -6,6 +6,7 @@
 #include "analysis/figures/replay_commands.h"
 
 #include "analysis/fleet/episode_choice.h"
+#include "analysis/results/facts.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,6 +25,27 @@ const char *query_replay_episode(struct query *query, uint32_t cell, uint64_t se
                ? ""
                : arena_printf(query->arena, "%s --seed 0x%016llx --expect-hash %s --episode %s",
                               asked->replay, (unsigned long long)seed, choice.digest, choice.label);
+}
+
+const char *query_replay_violation(struct query *query, uint32_t cell, const char *seed,
+                                   uint32_t ord)
+{
+    const struct asked_cell *asked = &query->asked->cells[cell];
+    const char *command = "";
+    if (asked_has_episodes(asked->spec) && query->is_fine) {
+        const uint64_t number = strtoull(seed, NULL, 16);
+        const struct fact_key key = {results_run_id(query->results, asked->id, number),
+                                     FACT_FAILED_EPISODE, arena_printf(query->arena, "%u", ord)};
+        size_t position = 0;
+        query->is_fine = facts_read(query->results, key, &position, query->err);
+        struct query_rows row = query_select(
+            query, cell, "SELECT class||'#'||number FROM episode WHERE run_id=%lld AND 1+ord=%zu",
+            (long long)key.run_id, position);
+        while (query_next(&row)) {
+            command = query_replay_episode(query, cell, number, row.values[0].text);
+        }
+    }
+    return command[0] != '\0' ? command : query_replay(query, cell, seed);
 }
 
 /* A run that has crashed or exceeded its CPU limit has no digest to expect. */

@@ -20,7 +20,7 @@ enum fact {
     FACT_MISSING_EVIDENCE,
     /* An untested service: 1 if it still runs, but its calls did not recover. */
     FACT_STOPPED_CALLS,
-    /* No subject: 1 + the index of the episode in which the run's first failure happened. */
+    /* The stored `ord` of a failure, or none for the first one: 1 + the index of its episode. */
     FACT_FAILED_EPISODE,
     /* The check of a set or queue: how many acknowledged elements were lost. */
     FACT_LOST_ELEMENTS,

@@ -207,7 +207,8 @@ static bool plan_episode(const struct failure *failure, const char *label, struc
         return false;
     }
     *episode = episode_find(
-        failure->cell, &(struct episode_id){EPISODE_MAIN, failure->seed, class_, .number = number});
+        failure->cell, &(struct episode_id){EPISODE_MAIN, failure->seed, class_, .number = number},
+        NULL);
     return true;
 }
 

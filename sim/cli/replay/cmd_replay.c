@@ -55,10 +55,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What became of the episode. */
-static void tell_episode(const struct seed_request *run, const struct episode *episode,
-                         const struct run_result *result, bool has_story, struct text *out)
+struct replayed_episode {
+    struct episode episode;
+    /* Only its longer runs can show this one. Its check is "" if there is none. */
+    struct result_violation failure;
+};
+
+/* What became of the episode. Its failure is added to the result. */
+static void tell_episode(const struct seed_request *run, const struct replayed_episode *replayed,
+                         struct run_result *result, bool has_story, struct text *out)
 {
+    const struct episode *episode = &replayed->episode;
+    const bool has_failed = replayed->failure.check[0] != '\0';
     const struct world *world = run->runner->world;
     struct client_view view;
     struct result_episode row;
@@ -76,7 +84,8 @@ static void tell_episode(const struct seed_request *run, const struct episode *e
     }
     text_printf(out, "transition at %s, outage %.6f s, %s\n",
                 units_format_instant(row.at_ns, at, sizeof(at)), (double)row.outage_ns / 1e9,
-                !row.is_settled    ? "but the service was already down before it"
+                has_failed         ? "NOT RECOVERED"
+                : !row.is_settled  ? "but the service was already down before it"
                 : row.is_recovered ? "recovered"
                                    : "NOT RECOVERED");
     if (result->lag.text[0] != '\0') {
@@ -91,6 +100,12 @@ static void tell_episode(const struct seed_request *run, const struct episode *e
         episode_story_make(run, episode, result, &story);
         story_write_text(&story, out);
         story_release(&story);
+    }
+    if (has_failed) {
+        if (result->violations.count < RESULT_VIOLATIONS_MAX) {
+            vec_append(&result->violations, &replayed->failure);
+        }
+        run_verdict_worsen(result, VERDICT_FAIL, replayed->failure.check);
     }
 }
 
@@ -426,7 +441,7 @@ static uint64_t repeat_run(const void *context)
 
 /* The spec of what is to be run, and its seed; false: the scenario has no such thing. */
 static bool derive(const struct replay_arguments *arguments, struct opened *opened,
-                   struct run_spec *derived, struct episode *episode, uint64_t *seed)
+                   struct run_spec *derived, struct replayed_episode *replayed, uint64_t *seed)
 {
     const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
     *derived = *spec;
@@ -452,9 +467,10 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
         }
         const struct episode_id id = {EPISODE_MAIN, arguments->seed, arguments->episode,
                                       .number = arguments->episode_number};
-        *episode = episode_find(&opened->plan.cells[arguments->cell], &id);
-        episode_derive(spec, episode, &opened->plan.arena, derived);
-        *seed = episode->seed;
+        replayed->episode =
+            episode_find(&opened->plan.cells[arguments->cell], &id, &replayed->failure);
+        episode_derive(spec, &replayed->episode, &opened->plan.arena, derived);
+        *seed = replayed->episode.seed;
     } else if (spec->metastability.is_asked ||
                (arguments->arm != ARM_TRIGGER && part_has_diagnosis(spec))) {
         derive_arm(arguments, opened, derived);
@@ -595,7 +611,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     const struct cell *cell = &opened->plan.cells[arguments->cell];
     const struct run_spec *spec = &cell->spec;
     struct run_spec derived;
-    struct episode episode;
+    struct replayed_episode episode;
     uint64_t seed;
     if (!derive(arguments, opened, &derived, &episode, &seed)) {
         return EXIT_USAGE;

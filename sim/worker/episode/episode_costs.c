@@ -16,6 +16,7 @@ void episode_costs_add(struct episode_costs *costs, const struct run_result *rec
         .state = episode_requests(record, EPISODE_STATE),
         .observed_ns = episodes_row(record)->outage_ns,
         .added_ns = episode_downtime_ns(record) - episodes_row(record)->outage_ns,
+        .own_service = episode_state_of(&costs->episodes->spec, record),
         .is_read_back = episode_fact(record, EPISODE_IS_READ_BACK),
         .has_loss = episode_fact(record, EPISODE_HAS_LOSS),
         .has_operator = episode_fact(record, EPISODE_HAS_OPERATOR),

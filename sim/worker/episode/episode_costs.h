@@ -19,6 +19,7 @@ struct episode_cost {
         uint64_t failed_millionths;
         bool ends_served;
     } accesses[EPISODE_ACCESSES];
+    enum episode_service own_service; /* in that state, by this episode alone */
     bool is_read_back;
     bool has_loss;
     bool has_operator;

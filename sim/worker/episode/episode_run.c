@@ -157,10 +157,16 @@ int64_t episode_downtime_ns(const struct run_result *record)
            (int64_t)episode_fact(record, EPISODE_TOLERATED_NS);
 }
 
+enum episode_service episode_state_of(const struct run_spec *spec, const struct run_result *record)
+{
+    return episode_fact(record, EPISODE_IS_LASTING)
+               ? EPISODE_DOWN
+               : episode_service_of(spec, episode_requests(record, EPISODE_STATE));
+}
+
 bool episode_lasts(const struct run_spec *spec, const struct run_result *record)
 {
-    return episode_fact(record, EPISODE_IS_LASTING) ||
-           episode_service_of(spec, episode_requests(record, EPISODE_STATE)) == EPISODE_DOWN;
+    return episode_state_of(spec, record) == EPISODE_DOWN;
 }
 
 static void set_requests(struct run_result *record, enum episode_count count,
@@ -772,7 +778,29 @@ static void run_watched(void *context, const struct run_spec *spec, uint64_t see
     seed_run_end(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
 }
 
-struct episode episode_find(const struct cell *cell, const struct episode_id *id)
+/* An error rate near the limit of `availability.up` needs the requests of the seed's other
+ * episodes. */
+static void decide_state(struct finding *finding, const struct episode_id *id,
+                         struct run_result *record)
+{
+    const struct run_spec *spec = &finding->cell->spec;
+    if (episode_state_of(spec, record) != EPISODE_UNCLEAR ||
+        !episode_is_single_loss(&spec->fleet, &id->class_)) {
+        return;
+    }
+    struct episodes *episodes = episodes_new(&finding->episode_runner);
+    struct run_result seed;
+    result_init(&seed);
+    seed.seed = id->seed;
+    episodes_run(episodes, finding->cell, id->seed, &seed);
+    set_fact(record, EPISODE_IS_LASTING,
+             result_find_violation(&seed, EPISODE_CHECK_LASTING) != NULL);
+    result_release(&seed);
+    episodes_free(episodes);
+}
+
+struct episode episode_find(const struct cell *cell, const struct episode_id *id,
+                            struct result_violation *failure)
 {
     struct finding finding = {.cell = cell};
     struct episode_runner *runner = &finding.episode_runner;
@@ -781,7 +809,14 @@ struct episode episode_find(const struct cell *cell, const struct episode_id *id
     result_init(&record);
     runner_init_watched(&finding.runner, NULL, 0, RUNNER_CLOCK_OFF);
     episode_runner_init(runner);
-    const struct episode episode = episode_retrace(runner, &cell->spec, id, &record);
+    const struct episode episode =
+        observe((struct observing){runner, &cell->spec, .record = &record,
+                                   .needs_only_times = failure == NULL},
+                id);
+    if (failure != NULL) {
+        decide_state(&finding, id, &record);
+        *failure = episodes_failure_of(&cell->spec, id, &record);
+    }
     runner_release(&finding.runner);
     client_view_release(&runner->view);
     result_release(&runner->result);

@@ -95,10 +95,14 @@ uint64_t episode_fact(const struct run_result *record, enum episode_fact fact);
 /* The downtime in the record's window, and whether it continues until a repair. */
 int64_t episode_downtime_ns(const struct run_result *record);
 bool episode_lasts(const struct run_spec *spec, const struct run_result *record);
+/* The service in the state after the transition, by this record alone. */
+enum episode_service episode_state_of(const struct run_spec *spec, const struct run_result *record);
 struct client_span episode_requests(const struct run_result *record, enum episode_count count);
 /* It is all 0 if the episode needed no search. */
 struct warmup episode_warmup_of(const struct run_result *record);
-/* The same episode for a command that repeats it. Finding automatic times takes runs. */
-struct episode episode_find(const struct cell *cell, const struct episode_id *id);
+/* The same episode for a command that repeats it. Finding automatic times takes runs. Unless
+ * `failure` is NULL, further runs decide it (episodes_failure_of). */
+struct episode episode_find(const struct cell *cell, const struct episode_id *id,
+                            struct result_violation *failure);
 
 #endif

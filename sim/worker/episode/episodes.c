@@ -38,6 +38,7 @@ struct session {
     uint32_t returned_row;
     bool is_unsteady;
     bool starts_slowly; /* so the scenario's own run may have ended before any success */
+    struct result_violation *failure; /* not NULL: it gets the violation of a single episode */
 };
 
 bool episodes_are_asked(const struct run_spec *spec)
@@ -154,47 +155,62 @@ const struct run_result *episodes_fetch(struct episodes *episodes, const struct 
 /* --------------------------------------------------------------------------------- what comes out
  */
 
-/* Precedes each failure of an episode. The seed's replay command names that of its first failure.
- */
-static void blame_episode(struct run_result *result, uint32_t index)
+/* Adds a violation of the episode with this index. The replay command of the violation names that
+ * episode, and so does the seed's command if this is its first failure. */
+static void blame_episode(struct run_result *result, const struct result_violation *own,
+                          const struct result_episode *row, uint32_t index)
 {
-    if (result_first_violation(result) == NULL) {
+    uint32_t earlier = 0;
+    for (uint32_t i = 0; i < result->violations.count; i++) {
+        earlier += !((const struct result_violation *)vec_at(&result->violations, i))->is_known;
+    }
+    char position[16];
+    snprintf(position, sizeof(position), "%u", (unsigned)earlier);
+    if (!own->is_known) {
+        fact_set(result, FACT_FAILED_EPISODE, position, 1 + (size_t)index);
+    }
+    if (!own->is_known && earlier == 0) {
         fact_set(result, FACT_FAILED_EPISODE, "", 1 + (size_t)index);
     }
+    struct result_violation *violation = vec_push(&result->violations);
+    *violation = *own;
+    violation->event = RESULT_EVENT_NONE;
+    violation->operation_count = 0;
+    snprintf(violation->message, sizeof(violation->message),
+             "%.400s; replay it with --episode %s#%u", own->message, row->class_,
+             (unsigned)row->number);
 }
 
+/* The first episode that violates a check counts for the seed. */
 static void violate(const struct session *session, uint32_t index, struct run_result *result)
 {
     const struct result_episode *row = vec_at(&result->episodes, index);
-    const struct spec_fleet *fleet = &session->episodes->spec.fleet;
+    const struct run_spec *spec = &session->episodes->spec;
     const bool is_lasting = episode_is_lasting(row);
     const char *check = is_lasting ? EPISODE_CHECK_LASTING : EPISODE_CHECK;
+    struct result_violation violation = {
+        .time_ns = row->at_ns, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE};
     char window[32];
-    units_format_duration(episode_patience_ns(fleet), window, sizeof(window));
-    if (result->violations.count < RESULT_VIOLATIONS_MAX) {
-        blame_episode(result, index);
-        struct result_violation *violation = vec_push(&result->violations);
-        *violation = (struct result_violation){
-            .time_ns = row->at_ns, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE};
-        result_copy_text(violation->check, sizeof(violation->check), check);
-        if (is_lasting) {
-            snprintf(violation->message, sizeof(violation->message),
-                     "requests kept failing%s until a node was repaired; replay it with --episode "
-                     "%s#%u",
-                     session->episodes->spec.availability.p99_max_ns < INT64_MAX
-                         ? " or stayed too slow for availability.up"
-                         : "",
-                     row->class_, (unsigned)row->number);
-        } else if (session->returned.why[0] != '\0' && index == session->returned_row) {
-            snprintf(violation->message, sizeof(violation->message),
-                     "all nodes were back, but %.380s; replay it with --episode %s#%u",
-                     session->returned.why, row->class_, (unsigned)row->number);
-        } else {
-            snprintf(
-                violation->message, sizeof(violation->message),
-                "service did not recover within %s of a transition; replay it with --episode %s#%u",
-                window, row->class_, (unsigned)row->number);
-        }
+    result_copy_text(violation.check, sizeof(violation.check), check);
+    if (is_lasting) {
+        snprintf(violation.message, sizeof(violation.message),
+                 "requests kept failing%s until a node was repaired",
+                 spec->availability.p99_max_ns < INT64_MAX
+                     ? " or stayed too slow for availability.up"
+                     : "");
+    } else if (session->returned.why[0] != '\0' && index == session->returned_row) {
+        snprintf(violation.message, sizeof(violation.message), "all nodes were back, but %.375s",
+                 session->returned.why);
+    } else {
+        snprintf(violation.message, sizeof(violation.message),
+                 "service did not recover within %s of a transition",
+                 units_format_duration(episode_patience_ns(&spec->fleet), window, sizeof(window)));
+    }
+    if (session->failure != NULL) {
+        *session->failure = violation;
+    } else if (result->violations.count < RESULT_VIOLATIONS_MAX &&
+               result_find_violation(result, check) == NULL) {
+        blame_episode(result, &violation, row, index);
     }
     run_verdict_worsen(result, VERDICT_FAIL, check);
 }
@@ -326,49 +342,75 @@ static void doubt_durability(const struct episodes *episodes, struct run_result 
 }
 
 /* An outage that shows the assumed quorum to be too small is no fault of the system. Neither is one
- * in a state that practically never occurs. */
+ * in a state that practically never occurs. The clearest episode is blamed, for its replay. */
 static void judge_lasting(const struct session *session, struct run_result *result)
 {
     const struct episodes *episodes = session->episodes;
-    bool is_violated = false;
+    const struct episode_cost *clearest = NULL;
+    uint32_t blamed = 0;
     for (uint32_t i = 0, index = 0; i < episodes->fleet.class_count; i++) {
         const struct decompose_class *class_ = &episodes->fleet.classes[i];
         const uint32_t slot = fleet_slot_of(&episodes->spec.fleet, class_->group);
         for (uint32_t k = 0; k < episodes->allocation[i]; k++, index++) {
             const struct episode_cost *cost = vec_at(&session->costs.items, index);
             if (cost->is_lasting && cost->is_defect && class_->after >= episodes->supported[slot] &&
-                decompose_matters(&episodes->fleet, i)) {
-                violate(session, index, result);
-                is_violated = true;
+                decompose_matters(&episodes->fleet, i) &&
+                (clearest == NULL || cost->own_service > clearest->own_service)) {
+                clearest = cost;
+                blamed = index;
             }
         }
     }
-    if (is_violated && result->checks.count < RESULT_CHECKS_MAX) {
+    if (clearest == NULL) {
+        return;
+    }
+    violate(session, blamed, result);
+    if (result->checks.count < RESULT_CHECKS_MAX) {
         struct result_check *row = vec_push(&result->checks);
         *row = (struct result_check){.comparisons = result->episodes.count, .is_violated = true};
         result_copy_text(row->name, sizeof(row->name), EPISODE_CHECK_LASTING);
     }
 }
 
-static void judge_all(const struct session *session, struct run_result *result)
+/* False: requests fail without any transition, so no episode can be blamed. */
+static bool has_baseline(const struct session *session, const struct run_result *result)
 {
-    const struct episodes *episodes = session->episodes;
-    const struct run_spec *spec = &episodes->spec;
-    const struct spec_fleet *fleet = &spec->fleet;
-    const bool can_tell = is_sound(fleet, result) &&
-                          (session->starts_slowly || !has_failing_load(spec, result)) &&
-                          episode_service_of(spec, session->costs.steady) != EPISODE_DOWN;
+    const struct run_spec *spec = &session->episodes->spec;
+    return is_sound(&spec->fleet, result) &&
+           (session->starts_slowly || !has_failing_load(spec, result)) &&
+           episode_service_of(spec, session->costs.steady) != EPISODE_DOWN;
+}
+
+static bool is_endless(const struct result_episode *row)
+{
+    return row->has_struck && !row->is_recovered && !episode_is_lasting(row);
+}
+
+/* Returns the number of episodes that did not recover, although their system was healthy. */
+static uint32_t judge_stuck(const struct session *session, struct run_result *result)
+{
     uint32_t stuck = 0;
-    uint32_t unsettled = 0;
     for (uint32_t i = 0; i < result->episodes.count; i++) {
         const struct result_episode *row = vec_at(&result->episodes, i);
-        const bool is_lost = row->has_struck && !row->is_recovered && !episode_is_lasting(row);
-        unsettled += is_lost && !row->is_settled ? 1 : 0;
         const struct episode_cost *cost = vec_at(&session->costs.items, i);
-        if (is_lost && row->is_settled && can_tell && !cost->has_failed_exit && !cost->is_spoiled) {
+        if (is_endless(row) && row->is_settled && !cost->has_failed_exit && !cost->is_spoiled) {
             stuck++;
             violate(session, i, result);
         }
+    }
+    return stuck;
+}
+
+static void judge_all(const struct session *session, struct run_result *result)
+{
+    const struct episodes *episodes = session->episodes;
+    const struct spec_fleet *fleet = &episodes->spec.fleet;
+    const bool can_tell = has_baseline(session, result);
+    const uint32_t stuck = can_tell ? judge_stuck(session, result) : 0;
+    uint32_t unsettled = 0;
+    for (uint32_t i = 0; i < result->episodes.count; i++) {
+        const struct result_episode *row = vec_at(&result->episodes, i);
+        unsettled += is_endless(row) && !row->is_settled ? 1 : 0;
     }
     if (result->checks.count < RESULT_CHECKS_MAX) {
         struct result_check *row = vec_push(&result->checks);
@@ -483,16 +525,7 @@ static void adopt_violations(const struct run_result *from, const struct result_
             !signature_has_room(&result->violations, own->is_known)) {
             continue;
         }
-        if (!own->is_known) {
-            blame_episode(result, result->episodes.count); /* its row is added next */
-        }
-        struct result_violation *violation = vec_push(&result->violations);
-        *violation = *own;
-        violation->event = RESULT_EVENT_NONE;
-        violation->operation_count = 0;
-        snprintf(violation->message, sizeof(violation->message),
-                 "%.400s; replay it with --episode %s#%u", own->message, row->class_,
-                 (unsigned)row->number);
+        blame_episode(result, own, row, result->episodes.count); /* its row is added next */
         result_mark_violated(result);
         if (!own->is_known) {
             run_verdict_worsen(result, VERDICT_FAIL, own->check);
@@ -708,6 +741,37 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
     }
     vec_release(&session.costs.items);
     result->cpu_ns += real_cpu_ns() - started_ns;
+}
+
+/* The episode is evaluated as a seed that has no other one. */
+struct result_violation episodes_failure_of(const struct run_spec *spec,
+                                            const struct episode_id *id,
+                                            const struct run_result *record)
+{
+    struct result_violation failure = {0};
+    if (id->number != episode_turn_of(id->number)) {
+        return failure; /* such episodes only measure */
+    }
+    struct episodes *episodes = episodes_new(NULL);
+    episodes->spec = *spec;
+    episodes->fleet.needed = spec->fleet.services[SERVICE].needed;
+    episodes->fleet.classes[0] = id->class_;
+    episodes->fleet.class_count = episodes->allocation[0] = 1;
+    struct session session = {
+        .episodes = episodes, .costs.episodes = episodes, .failure = &failure};
+    struct run_result result;
+    vec_init(&session.costs.items, sizeof(struct episode_cost), UINT32_MAX);
+    result_init(&result);
+    adopt_facts(&session, record, &result);
+    episode_costs_pool(&session.costs, &result);
+    if (!session.is_unsteady && has_baseline(&session, &result)) {
+        judge_stuck(&session, &result);
+        judge_lasting(&session, &result);
+    }
+    result_release(&result);
+    vec_release(&session.costs.items);
+    episodes_free(episodes);
+    return failure;
 }
 
 uint64_t episodes_digest(const struct run_result *result)

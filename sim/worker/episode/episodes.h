@@ -63,7 +63,7 @@ struct episode_findings {
     uint32_t tried_sets[SPEC_NODE_GROUPS_MAX + 1][FLEET_MACHINES + 1]; /* by slot and size */
     uint32_t fatal_numbers[EPISODES_FATAL_SETS];
     uint32_t access_needed[EPISODE_ACCESSES]; /* the quorums of reads and of writes */
-    uint32_t loses_when_aimed; /* a bit for each slot */
+    uint32_t loses_when_aimed;                /* a bit for each slot */
     struct returns returns[SPEC_NODE_GROUPS_MAX + 1];
     struct early_returns early[SPEC_NODE_GROUPS_MAX + 1];
     struct worst_case worst[EPISODES_WORST_MAX];
@@ -124,6 +124,11 @@ bool episodes_design(struct episodes *episodes, const struct cell *cell, struct 
  * not ask. An episode that does not recover violates EPISODE_CHECK. */
 void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t seed,
                   struct run_result *result);
+/* The violation of EPISODE_CHECK or EPISODE_CHECK_LASTING that the record shows by itself. Its
+ * check is "" if there is none. */
+struct result_violation episodes_failure_of(const struct run_spec *spec,
+                                            const struct episode_id *id,
+                                            const struct run_result *record);
 /* Of all episodes of the result: the determinism witness. */
 uint64_t episodes_digest(const struct run_result *result);
 /* "leader-lost:5-4#2", "leader-lost:4-3#2+return" or "leader-lost:3-2#2+1500ms". Without a number,

@@ -37,7 +37,7 @@ expect 1 '✗ never +metastable-candidate ' ' ! [0-9]+ .* 40 .* 1ms' \
     'squall replay parts.yaml .* --episode quorum-back:0-1#0' -- \
     squall run parts.yaml --seed 1 --set availability.episodes.window=1ms --out parts-stuck
 line=$(sed -n 's/^ *\(squall replay .* --episode .*\)/\1/p' "$log" | head -n 1)
-expect_replay 0 .identical -- typed "$line"
+expect_replay 1 .identical '.reason == "metastable-candidate"' -- typed "$line"
 shows 'NOT RECOVERED'
 expect_outcome 3 'claims("decomposition").status == 3' -- \
     squall run parts.yaml --seed 1 --set availability.validate.duration=1m --out parts-short

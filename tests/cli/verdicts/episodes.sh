@@ -58,15 +58,15 @@ expect_outcome 1 "$downtime | (.value / 3600 | between(24; 24.6)) and .high / 36
     run "$@" --out half --recheck 100%
 stored half 'SELECT count(*) > 0 FROM story'
 line=$(jq -r '.outcomes[0].failures[0].replay' "$json")
-expect 0 '"identical":true' 'episode machine-lost:2-1' episode.lost -- typed "$line" --format json
-expect 0 'episode machine-lost:2-1' episode.lost -- squall replay half
+expect 1 '"identical":true' '"reason":"outage-until-repair"' 'episode machine-lost:2-1' episode.lost -- typed "$line" --format json
+expect 1 'episode machine-lost:2-1' episode.lost -- squall replay half
 # The scenario's own run passes. Its replay names the failed episode, and does not claim that failure.
 expect 0 '"identical":true' '"failure_recurred":null' '--episode machine-lost:2-1#' -- \
     squall replay web.yaml "$@" --out half --format json
 # A bundle keeps its episode, and another episode is not compared with it.
 expect 0 -- squall replay half --pack half.tgz
-expect 0 '"identical":true' 'episode machine-lost:2-1' -- squall replay half.tgz --format json
-expect 0 '!"identical":true' 'episode machine-lost:2-1#3' -- squall replay half.tgz --episode machine-lost:2-1#3 --format json
+expect 1 '"identical":true' 'episode machine-lost:2-1' -- squall replay half.tgz --format json
+expect 1 '!"identical":true' 'episode machine-lost:2-1#3' -- squall replay half.tgz --episode machine-lost:2-1#3 --format json
 expect 0 -- typed "$line" --pack typed.tgz
 expect 0 -- typed "${line/replay/shrink}" --max-runs 30 -o typed.yaml
 expect 4 @different-digest -- squall shrink half --episode machine-lost:2-1#1 --expect-hash 0123456789abcdef

@@ -25,6 +25,11 @@ for rate in 100 2; do
     expect_outcome 0 "$(hours 0.25 0.35)" "$(failed 0.5 0.8)" -- run "$@" --set system.nodes=5
 done
 snapshot partial answer
+# Only several episodes together show that 1.6% of the requests fail, yet the replay of the blamed one fails too.
+for seed in 1 2; do
+    expect_outcome 1 -- run "$@" --seed $seed --out rare$seed
+    expect_replay 1 .identical -- squall replay rare$seed
+done
 # All episodes without the stated quorum have one pooled share, yet its interval reaches below it.
 expect_outcome 0 '.downtime[0].failed_seconds_per_year | .low < 0.95 * .value' -- \
     run retries.yaml --set system.nodes=2 --set 'availability.services=[{name: majority, needed: all}]'
@@ -47,6 +52,7 @@ set -- retries.yaml --set 'load.users={rate: 10/s, arrivals: uniform}' --set cli
 expect_outcome 3 "$(hours 8765 8767)" "$(failed 1700 1850)" -- run "$@" --set system.nodes=1
 expect_outcome 0 "$(hours 32 33)" "$(failed 5.5 7.5)" "$(cause capacity)" '.savings[0].setting == "system.nodes=3"' -- \
     run "$@" --set system.nodes=2
+expect_replay 0 -- squall replay "$@" --set system.nodes=2 --episode machine-lost:2-1
 
 # With this client, the share that fails depends on the instant of the loss. Each episode lacks only capacity.
 expect_outcome 0 "$(cause capacity)" -- run retries.yaml --set 'load.users={rate: 100/s, arrivals: uniform}' \
