@@ -61,6 +61,9 @@ static struct interference doubt_of(struct arena *arena, const struct run_spec *
         doubt.text = arena_printf(
             arena, "no request of the load '%s' succeeded, so there is no estimate", flaw->subject);
         doubt.remedy = "check the target and the requests in 'load'";
+    } else if (flaw->kind == INTERFERENCE_DISCARDED_EPISODES) {
+        doubt.text = "every episode ended before its failure or repair, so there is no estimate";
+        doubt.remedy = "repair this configuration or remove it";
     } else {
         ASSERT(flaw->kind == INTERFERENCE_WRONG_QUORUM);
         doubt.text = describe_quorum(arena, spec, flaw->group, flaw->needed);

@@ -103,9 +103,11 @@ static bool is_reached(struct loading *loading, uint32_t cell, const struct spec
                             group->group + 1)) > 0;
 }
 
+/* A scenario that accepts discarded episodes still needs some that measure. */
 static bool is_accepted(const struct loading *loading, const struct estimate_flaw *flaw)
 {
-    return spec_accepts(loading->asked->cells[flaw->cell].spec,
+    return flaw->kind != INTERFERENCE_DISCARDED_EPISODES &&
+           spec_accepts(loading->asked->cells[flaw->cell].spec,
                         interference_row_of(flaw->kind)->word, flaw->subject);
 }
 
@@ -133,6 +135,12 @@ static void review_episodes(struct loading *loading, uint32_t cell)
     if (unsteady_ns > 0) {
         add_flaw(loading, (struct estimate_flaw){cell, INTERFERENCE_NO_STEADY_STATE, "",
                                                  .unsteady_ns = unsteady_ns});
+    }
+    if (query_sum(query_select(loading->query, cell,
+                               "SELECT count(*)>0 AND total(e.struck)=0 FROM run r CROSS JOIN "
+                               "episode e USING(run_id) WHERE r.cell_id=?1")) > 0) {
+        add_flaw(loading,
+                 (struct estimate_flaw){cell, INTERFERENCE_DISCARDED_EPISODES, .subject = ""});
     }
     loading->cells[cell].warmup_ns =
         max_i64(query_highest(loading->query, cell, EPISODE_METRIC_WARMUP), 0);

@@ -3,10 +3,11 @@
  * An availability estimate multiplies failure rates by the outages that short runs (episodes) have
  * measured. It means nothing if those runs show one of these flaws:
  *
- *   untested-group    a group has failure rates, but the load never reached it
- *   no-steady-state   the error rate kept changing while all nodes were up
- *   untested-load     no request of a load succeeded
- *   wrong-quorum      the service needed more or fewer nodes than the scenario says
+ *   untested-group       a group has failure rates, but the load never reached it
+ *   no-steady-state      the error rate kept changing while all nodes were up
+ *   untested-load        no request of a load succeeded
+ *   wrong-quorum         the service needed more or fewer nodes than the scenario says
+ *   discarded-episodes   no episode got as far as its failure, which no scenario can accept
  *
  * Unless the scenario accepts the flaw, the estimate is withheld. Its figures are then not loaded
  * at all, so no threshold, table or chart can use them.

@@ -135,6 +135,10 @@ expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- \
 expect_outcome 1 '.savings[0].change == "restart-policy"' \
     '.failures[0] | (.replay | split(" ")[-1]) == (.message | split(" ")[-1])' -- squall gate out/takeover
 
+# A system that never starts has no estimate, whatever the scenario accepts.
+expect_outcome 1 '.downtime == []' '.cells[0].availability.value == null' -- \
+    run --set 'system.groups.db.options.files={start.sh: "exit 7"}' --set 'accept=[discarded-episodes, never-fails]'
+
 # A lookup that only a restarted node makes is reported.
 expect 3 'refused-lookup.*elsewhere' -- run --set \
     'system.groups.db.options.files={start.sh: "test -f started && getent ahostsv4 elsewhere; echo > started; sync"}'
