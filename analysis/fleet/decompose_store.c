@@ -44,7 +44,7 @@ struct loader {
     struct {
         struct decompose_stuck worst;
         double worst_h;
-        double lasting_h_max; /* the most that an outage until a repair can cost */
+        double lasting_h_max;  /* the most that an outage until a repair can cost */
         double share_errors_h; /* the sum of EPISODE_METRIC_FAILED_ERROR */
     } classes[DECOMPOSE_CLASSES_MAX];
 };
@@ -217,6 +217,29 @@ static void sum_up(struct decompose_report *report)
     }
 }
 
+/* An outage until a repair continues through the transitions of other nodes. It occurs only in the
+ * episodes that begin with the right node down, which the few episodes of such a class can miss. */
+static double lasting_h_max(const struct loader *loader, const struct spec_fleet *spec,
+                            uint32_t index)
+{
+    const struct decompose_fleet *fleet = &loader->report->fleet;
+    const struct decompose_class *own = &fleet->classes[index];
+    const uint32_t machines = episode_machines_of(spec, own);
+    double most_h = loader->classes[index].lasting_h_max;
+    if (most_h > 0 || own->before == machines || own->after == machines ||
+        !decompose_is_up(own, fleet->needed)) {
+        return most_h;
+    }
+    for (uint32_t i = 0; i < fleet->class_count; i++) {
+        const struct decompose_class *other = &fleet->classes[i];
+        if (other->group == own->group && other->after >= own->after &&
+            decompose_is_up(other, fleet->needed)) {
+            most_h = fmax(most_h, loader->classes[i].lasting_h_max);
+        }
+    }
+    return most_h;
+}
+
 /* The order of the seeds does not depend on how the runs were scheduled or merged. */
 static bool load_episodes(struct results *results, int64_t cell_id, const struct run_spec *spec,
                           struct arena *arena, struct loader *loader, struct err *err)
@@ -243,7 +266,7 @@ static bool load_episodes(struct results *results, int64_t cell_id, const struct
         report->strata[i] = (struct stratum){
             .weight = report->fleet.classes[i].rate,
             .min = (double)limits.outage_ns_min / 3.6e12,
-            .max = (double)limits.outage_ns_max / 3.6e12 + loader->classes[i].lasting_h_max,
+            .max = (double)limits.outage_ns_max / 3.6e12 + lasting_h_max(loader, &spec->fleet, i),
             .samples =
                 arena_memdup(arena, samples->items, samples->count * sizeof(struct stratum_sample)),
             .count = samples->count};
