@@ -28,6 +28,22 @@ static const char *name_skipped_checks(struct judging *judging, uint32_t cell)
     return text;
 }
 
+/* The gaps between requests make some outages slightly positive in a kind of transition that costs
+ * nothing on average. They do not count, as in the table of the downtime by event. */
+static uint64_t count_outages(const struct decompose_report *report)
+{
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < report->fleet.class_count; i++) {
+        for (uint32_t k = 0; k < report->part_count; k++) {
+            const struct decompose_part *part = &report->parts[k];
+            if (part->kind == report->fleet.classes[i].kind && part->share > 0) {
+                count += report->sums[i].hits;
+            }
+        }
+    }
+    return count;
+}
+
 static void observe_episodes(struct judging *judging)
 {
     unsigned long long episodes = 0;
@@ -40,7 +56,7 @@ static void observe_episodes(struct judging *judging)
         episodes += part->report->estimate.episodes - part->report->estimate.unsettled;
         warmup_ns = max_i64(warmup_ns, judging->figures->cells[part->cell].warmup_ns);
         absence_s = fmax(absence_s, part->report->extras[EXTRA_ABSENCE_S]);
-        outages += part->report->estimate.hits;
+        outages += count_outages(part->report);
         skipped = skipped != NULL ? skipped : name_skipped_checks(judging, part->cell);
     }
     if (warmup_ns > 0) {

@@ -23,7 +23,7 @@ static void print_sample(const struct asked_cell *cell, const struct outcome_dow
         return;
     }
     if (row->sums->method == ESTIMATE_DECOMPOSE) {
-        fprintf(out, ", %llu episodes with an outage", (unsigned long long)estimate->hits);
+        fprintf(out, ", %llu episodes", (unsigned long long)estimate->hits);
     } else if (estimate->hits > 0) {
         fprintf(out, ", %llu samples with an outage (%.0f effective)",
                 (unsigned long long)estimate->hits, estimate->effective);
