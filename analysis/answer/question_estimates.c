@@ -324,7 +324,8 @@ static void add_thresholds(const struct deriving *of)
 }
 
 /* An estimate meets the objective if its expected failed requests, or its downtime, fit the error
- * budget. A bound on the wrong side decides nothing. */
+ * budget. A bound on the wrong side decides nothing, and neither does an interval around the
+ * budget. That of episodes is exempt, because it allows for outages that none has shown. */
 static void add_objective(const struct deriving *of)
 {
     struct question *question = of->question;
@@ -340,9 +341,12 @@ static void add_objective(const struct deriving *of)
         const double spent_s = objective->is_by_time || isnan(row->failed.value)
                                    ? row->seconds.value
                                    : row->failed.value;
-        const bool fits = spent_s <= downtime_s_per_year(1 - target);
-        const bool is_known =
-            !isnan(spent_s) && !(fits ? downtime_is_lower_bound(row) : row->seconds.is_bound);
+        const double budget_s = downtime_s_per_year(1 - target);
+        const bool fits = spent_s <= budget_s;
+        const bool is_close = row->sums->method != ESTIMATE_DECOMPOSE &&
+                              row->seconds.low < budget_s && budget_s < row->seconds.high;
+        const bool is_known = !isnan(spent_s) && !is_close &&
+                              !(fits ? downtime_is_lower_bound(row) : row->seconds.is_bound);
         const char *name = arena_printf(of->arena, "the objective of %.7g%% %s", 100 * target,
                                         objective->is_by_time ? "uptime" : "successful requests");
         question->objective = question->objective == NULL || strcmp(question->objective, name) == 0

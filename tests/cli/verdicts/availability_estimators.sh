@@ -17,4 +17,12 @@ for estimator in crude is restart; do
         squall doctor fleet.yaml --seed 3 --set availability.estimator=$estimator
 done
 
+# 3 replicas are down for 5.37 min, and the budget is 5.42 min. A short sample cannot tell on which side they are.
+scenario close.yaml <<'END'
+system: {model: raft, nodes: 3}
+availability: {mttf: 90d, mttr: 4h, estimator: crude, objective: 99.99897%}
+END
+expect_outcome 0 '.downtime[0].seconds_per_year | .low < 325 and .high > 325' -- squall run close.yaml --seed 1..6
+snapshot close-objective answer
+
 finish
