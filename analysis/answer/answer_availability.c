@@ -3,10 +3,12 @@
  * The answer of a campaign that estimates availability: its figures, their main cause, and the
  * assumptions. */
 #include "analysis/answer/answering.h"
+#include "analysis/answer/failure_rates.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/figures/downtime.h"
 #include "sim/base/base.h"
 #include "sim/spec/controller.h"
+#include "sim/spec/part.h"
 #include "sim/spec/pinning.h"
 
 static void say_cause(struct answering *answering, const struct outcome_downtime *row)
@@ -38,20 +40,27 @@ void answer_unrun_programs(struct answering *answering)
     const struct asked *asked = answering->asked;
     bool *is_unrun = arena_alloc_array(answering->arena, asked->cell_count, sizeof(bool));
     uint32_t count = 0;
-    bool is_stated = false;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const struct run_spec *spec = asked->cells[i].spec;
         is_unrun[i] =
-            asked_is_estimate(spec) && !spec->fleet.placement.is_asked && spec_has_programs(spec);
+            asked_is_estimate(spec) && !spec->fleet.placement.is_asked && part_has_user_code(spec);
         count += is_unrun[i];
-        for (uint32_t k = 0; is_unrun[i] && k < spec->fleet.service_count; k++) {
-            is_stated |= spec->fleet.services[k].failover_ns > 0;
-        }
     }
     if (count > 0) {
-        answer_head(answering, "%sno program ran, and failover was assumed to %s",
+        const char *ideal = failure_rates_ideal(asked, answering->arena);
+        answer_head(answering, "%syour code did not run%s%s",
                     count < asked->cell_count ? answer_with_all(answering, is_unrun) : "",
-                    is_stated ? "take the stated time" : "be perfect");
+                    ideal != NULL ? ", so squall assumed that " : "", ideal != NULL ? ideal : "");
+    }
+}
+
+/* The reports for CI have the answer, but not the table with its assumptions. */
+static void say_ideal(struct answering *answering, const struct run_spec *spec)
+{
+    const char *ideal = failure_rates_ideal(answering->asked, answering->arena);
+    if (ideal != NULL && asked_is_estimate(spec) && spec->threshold_count > 0 &&
+        !part_has_user_code(spec)) {
+        answer_say(answering, "no code ran, so squall assumed that %s", ideal);
     }
 }
 
@@ -167,6 +176,7 @@ bool answer_availability(struct answering *answering)
     }
     answer_store_figures(answering);
     answer_error_budget(answering, focus->estimate);
+    say_ideal(answering, spec);
     say_placement(answering, spec);
     const char *spared = downtime_spared_groups(answering->arena, spec);
     if (*spared != '\0') {

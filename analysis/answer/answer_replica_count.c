@@ -3,6 +3,8 @@
  * The sentences of an estimate that help to choose the replica count of a store. */
 #include "analysis/answer/answering.h"
 #include "analysis/figures/downtime.h"
+#include "sim/spec/check_kind.h"
+#include "sim/spec/outage_test.h"
 
 /* A store may sync each write at a low rate, and only every second at a high one. */
 static const char *at_write_rate(struct arena *arena, const struct outcome_downtime *row)
@@ -48,6 +50,28 @@ static void say_no_loss(struct answering *answering, const struct outcome_downti
     }
 }
 
+/* A summary without a word on lost data would suggest that there is none. */
+static void say_unchecked_loss(struct answering *answering)
+{
+    const struct asked *asked = answering->asked;
+    bool *is_unchecked = arena_alloc_array(answering->arena, asked->cell_count, sizeof(bool));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        const struct run_spec *spec = asked->cells[i].spec;
+        for (uint32_t k = 0; k < spec->load_count && asked_has_episodes(spec); k++) {
+            is_unchecked[i] |=
+                !spec->fleet.episodes.measures_loss && spec_load_writes_registers(&spec->loads[k]);
+        }
+        count += is_unchecked[i];
+    }
+    if (count > 0) {
+        answer_say(answering,
+                   "%sthe episodes did not check for lost writes. To do so, add the check '%s'",
+                   count < asked->cell_count ? answer_with_all(answering, is_unchecked) : "",
+                   SPEC_LOST_WRITES_CHECK);
+    }
+}
+
 static void say_catch_up(struct answering *answering, const struct outcome_downtime *row)
 {
     const double *extras = row->extras;
@@ -86,6 +110,7 @@ void answer_store_figures(struct answering *answering)
     bool has_none = false;
     bool has_catch_up = false;
     say_shards(answering);
+    say_unchecked_loss(answering);
     for (uint32_t point = question_point_count(question); point-- > 0;) {
         const struct outcome_downtime *row = question->metrics->figures[point].estimate;
         if (row == NULL || row->extras == NULL) {

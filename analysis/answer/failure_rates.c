@@ -154,6 +154,38 @@ static void add_omissions(const struct asked *asked, struct text *text)
     }
 }
 
+static const char *quorum_words(const struct spec_service *service)
+{
+    return service->rule == SPEC_QUORUM_MAJORITY ? "a majority of the replicas suffices"
+           : service->rule == SPEC_QUORUM_ALL    ? "all replicas are needed"
+           : service->needed == 1                ? "any one replica suffices"
+                                                 : NULL;
+}
+
+const char *failure_rates_ideal(const struct asked *asked, struct arena *arena)
+{
+    const char *quorum = NULL;
+    bool has_replicas = false;
+    bool has_failover = false;
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        const struct spec_fleet *fleet = &asked->cells[i].spec->fleet;
+        if (!asked_is_estimate(asked->cells[i].spec) || fleet->placement.is_asked ||
+            fleet->machines == 1) {
+            continue;
+        }
+        for (uint32_t k = 0; k < fleet->service_count; k++) {
+            const char *own = quorum_words(&fleet->services[k]);
+            quorum = !has_replicas || own == quorum ? own : NULL;
+            has_failover |= fleet->services[k].failover_ns > 0;
+            has_replicas = true;
+        }
+    }
+    return has_replicas ? arena_printf(arena, "%s, and a failover takes %s",
+                                       quorum != NULL ? quorum : "the stated quorum suffices",
+                                       has_failover ? "the stated time" : "no time")
+                        : NULL;
+}
+
 const char *failure_rates_text(const struct asked *asked, struct arena *arena)
 {
     struct rates rates = {.arena = arena};
@@ -175,6 +207,14 @@ const char *failure_rates_text(const struct asked *asked, struct arena *arena)
         text_add(&text, rate->cells < asked->cell_count ? " in some configurations" : "");
     }
     add_omissions(asked, &text);
+    const char *ideal = failure_rates_ideal(asked, arena);
+    if (ideal != NULL) {
+        bool has_episodes = false;
+        for (uint32_t i = 0; i < asked->cell_count; i++) {
+            has_episodes |= asked_has_episodes(asked->cells[i].spec);
+        }
+        text_printf(&text, "; %s%s", has_episodes ? "where no code runs, " : "", ideal);
+    }
     text_add(&text, ".");
     vec_release(&rates.items);
     return text_finish(&text, arena);

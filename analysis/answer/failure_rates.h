@@ -10,5 +10,8 @@
 /* "Assumed: a machine fails on average after 99 h, for 60 min.". A figure that the sweep
  * changes is given as a range. */
 const char *failure_rates_text(const struct asked *asked, struct arena *arena);
+/* What the estimators that run no code assume of the system: "a majority of the replicas suffices,
+ * and a failover takes no time". NULL: none of them has several replicas. */
+const char *failure_rates_ideal(const struct asked *asked, struct arena *arena);
 
 #endif

@@ -6,6 +6,7 @@
 #include "sim/input/convert.h"
 #include "sim/input/inherited_test.h"
 #include "sim/input/scenario_private.h"
+#include "sim/spec/part.h"
 #include "sim/spec/program.h"
 #include "sim/spec/threshold.h"
 
@@ -38,9 +39,9 @@ static bool is_measurable(const struct run_spec *spec, bool may_run_programs)
     /* No calculation reads these keys, so the user must be told to allow the programs. */
     const bool needs_episodes =
         fleet->episodes.place.line > 0 || fleet->episodes.validate_place.line > 0;
-    return spec_has_programs(spec) && fleet->estimator == SPEC_ESTIMATOR_DECOMPOSE &&
-           (may_run_programs || needs_episodes) && fleet->is_asked && fleet->correlation == 0 &&
-           fleet->services[0].failover_ns == 0;
+    return part_has_user_code(spec) && fleet->estimator == SPEC_ESTIMATOR_DECOMPOSE &&
+           (may_run_programs || needs_episodes || !spec_has_programs(spec)) && fleet->is_asked &&
+           fleet->correlation == 0 && fleet->services[0].failover_ns == 0;
 }
 
 /* One seed has all episodes that an estimate needs, and each takes real CPU time. The seeds of a
@@ -91,7 +92,7 @@ void estimator_choose(struct scenario *scenario, const struct plan_options *opti
         scenario_check_cells(scenario, &unread); /* also those that an override leaves out */
         scenario->is_measured = unread.count == 0;
     }
-    if (scenario->is_measured) {
+    if (scenario->is_measured && spec_has_programs(&plan.cells[0].spec)) {
         inherited_test_omit(scenario, &plan.cells[0].spec, options, diag);
     }
     if (is_planned) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Chooses the estimator decompose for programs with a load. The choice becomes part of the
- * normalised text, so an automatic estimator in stored results always means a calculation. */
+ * Chooses the estimator decompose for programs and plugins with a load. The choice becomes part of
+ * the normalised text, so an automatic estimator in stored results always means a calculation. */
 #ifndef SQUALL_INPUT_ESTIMATOR_H
 #define SQUALL_INPUT_ESTIMATOR_H
 

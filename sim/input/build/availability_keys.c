@@ -694,8 +694,9 @@ static const struct schema_key availability_keys[] = {
          "sampling).\n      With 'restart', squall clones the simulation as more machines fail, so "
          "that rare outages are sampled more often (RESTART splitting).\n      With 'decompose', "
          "squall runs the system's code in short simulations (episodes) around each failure and "
-         "repair.\n      With 'auto' (the default), squall uses 'decompose' for programs with a "
-         "load, given --allow-processes and one service without 'failover' or 'correlation'. "
+         "repair.\n      With 'auto' (the default), squall uses 'decompose' for plugins and "
+         "programs with a load, given one service without 'failover' or 'correlation'. Programs "
+         "also need --allow-processes. "
          "Otherwise it uses 'exact' if a Markov chain or a formula applies, 'is' if the chain is "
          "too large to solve, and 'restart' in all other cases",
      .example = "exact"},

@@ -12,6 +12,7 @@
 #include "sim/base/vec.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/part.h"
+#include "sim/spec/threshold.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -241,6 +242,19 @@ static bool episodes_keep_faults(const struct run_spec *spec)
     return keep_all;
 }
 
+/* True if an automatic calculation would decide whether the user's code is good enough. */
+static bool judges_unrun_code(const struct run_spec *spec)
+{
+    const struct spec_fleet *fleet = &spec->fleet;
+    bool has_target = fleet->objective.is_stated;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct spec_threshold *threshold = &spec->thresholds[i];
+        has_target |= threshold->estimate.service != NULL && threshold->estimate.method == NULL;
+    }
+    return has_target && fleet->estimator == SPEC_ESTIMATOR_AUTO && !fleet->placement.is_asked &&
+           spec->load_count > 0 && part_has_user_code(spec);
+}
+
 /* Keys without which an availability estimate answers another question than the one asked. */
 static void check_estimate(struct search *search, bool runs_code)
 {
@@ -251,6 +265,10 @@ static void check_estimate(struct search *search, bool runs_code)
     static const char unchecked[] =
         "this availability estimator runs no code, so nothing is checked. Use 'estimator: "
         "decompose', or move the key to a scenario without an estimate";
+    static const char unrun[] =
+        "the estimate runs none of your code, so it only assumes that the failover works. Use "
+        "'estimator: decompose', with --allow-processes for programs. To keep the calculation, "
+        "name its estimator, such as 'estimator: exact'";
     const struct build *build = search->build;
     const struct run_spec *spec = build->spec;
     const struct view system = view_at(build->root, "system");
@@ -268,6 +286,7 @@ static void check_estimate(struct search *search, bool runs_code)
         {"faultMix", spec->mix != NULL, has_use ? NULL : outages},
         {"checks", spec->check_count > 0, runs_code ? NULL : unchecked},
         {"metastability", spec->metastability.is_asked, runs_code ? NULL : unchecked},
+        {"load", judges_unrun_code(spec), unrun},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         if (rows[i].is_there) {

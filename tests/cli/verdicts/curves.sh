@@ -54,6 +54,8 @@ expect 0 '!warning' -- squall check web.yaml
 expect_outcome 0 "$(method exact)" -- web --out calculated --set 'system.options.setup=[/bin/false]' --seeds 1..3 --set seedsPerBoot=3
 snapshot no-program answer
 expect_outcome 0 "$(method exact)" -- squall gate calculated
+# Such a calculation cannot show that the programs meet an objective.
+expect_outcome 3 'claim("ignored-key: load").status == 3' -- web --set availability.objective=99.9%
 expect 0 -- squall replay web.yaml --seed 1
 expect 2 @processes-not-allowed -- web --set availability.episodes.count=2
 expect 2 @processes-not-allowed -- squall doctor web.yaml --set availability.estimator=exact

@@ -84,5 +84,36 @@ expect_outcome 99 'claims("threshold").replay | test("--episode quorum-lost:1-0"
 expect 0 'episode quorum-lost:1-0' episode.lost -- squall replay single
 expect 0 -- squall shrink single --max-runs 30 -o single.yaml
 expect_outcome 99 -- squall run single.yaml
+# The gaps between the requests are no outages of a server that returns at once.
+expect_outcome 0 '.tested[] | select(.topic == "episodes").text | [scan("[0-9]+")] == ["8", "0"]' -- \
+    run --set system.nodes=1 --set client.route=first --out gaps
+
+# ---------------------------------------------------------------------------------------------- lost data
+# A built-in model's data is read back only on request, and the answer names that request.
+names_check='.answer.text | contains("no-lost-acked-write")'
+set -- --set system.nodes=1 --set system.model=sqlite-single --out data
+expect_outcome 0 "$names_check" '.data_loss == []' -- run "$@"
+expect_outcome 0 "$names_check | not" '.data_loss[0].chance == 0' -- run "$@" --set 'checks=[{always: {invariant: no-lost-acked-write}}]'
+
+# ---------------------------------------------------------------------------------------------- no failover
+plugin -o primary.so "$root/tests/plugins/fixed_primary.c"
+scenario primary.yaml <<'END'
+time: {warmup: 100ms, limit: 2s}
+system: {model: ./primary.so, nodes: 5}
+load: {reads: {rate: 10/s, workload: {readProportion: 100%}}}
+client: {timeout: 100ms, deadline: 300ms}
+availability: {mttf: 30d, mttr: 4h}
+thresholds: {"downtime{service:majority}": ["value < 1h"]}
+seeds: 1
+END
+primary() { squall run primary.yaml --jobs 1 --recheck 0% "$@"; }
+# A plugin with a load runs by default. The primary is down for 48.43 h, in part while a second node fails or returns.
+expect_outcome 1 "$downtime | .low / 3600 < 48.43 and (.high / 3600 | between(48.43; 60))" \
+    '.findings[0] | (.replay | split(" ")[-1]) == (.message | split(" ")[-1])' -- primary
+# A calculation passes its gate only if the scenario has chosen it, and its answer states the assumption.
+expect_outcome 3 'claim("ignored-key: load").status == 3' -- primary --set 'availability.services=[{name: majority, failover: 1s}]'
+for model in ./primary.so server; do
+    expect_outcome 0 '.answer.text | contains("majority")' -- primary --set availability.estimator=exact --set system.model=$model
+done
 
 finish
