@@ -42,7 +42,7 @@ void client_view_read(struct client_view *view, const struct run_spec *spec,
         const struct sq_operation *one = &operations[i];
         if (one->load < spec->load_count && sq_is_answered(one) &&
             one->intended >= spec->warmup_ns) {
-            cut_off_on_answer(&cut_off, one->load, one->intended, one->completed);
+            cut_off_on_answer(&cut_off, one->load, one->intended, one->intended + sq_latency(one));
         }
     }
     cut_off_end(&cut_off, sim_ns, &all);
@@ -53,8 +53,7 @@ void client_view_read(struct client_view *view, const struct run_spec *spec,
         if (one->load < spec->load_count &&
             !(was_open && cut_off_has(&cut_off, one->load, one->intended))) {
             const int64_t limit_ns = spec->availability.p99_max_ns;
-            const bool is_slow =
-                sq_is_answered(one) && limit_ns > 0 && one->completed - one->intended > limit_ns;
+            const bool is_slow = sq_is_answered(one) && limit_ns > 0 && sq_latency(one) > limit_ns;
             *(struct client_moment *)vec_push(&view->moments) = (struct client_moment){
                 one->intended, one->id, sq_is_answered(one) && !is_slow, is_slow};
         }

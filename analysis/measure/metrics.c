@@ -279,7 +279,7 @@ void metrics_on_dropped(struct metrics *metrics, sq_time now)
 
 static void complete_ok(struct metrics *metrics, const struct sq_operation *operation)
 {
-    int64_t latency = operation->completed - operation->intended;
+    int64_t latency = sq_latency(operation);
     ASSERT(latency >= 0);
     last_window(metrics)->ok++;
     if (metrics->has_quantiles) {
@@ -296,7 +296,7 @@ static void complete_ok(struct metrics *metrics, const struct sq_operation *oper
     if (is_counted(metrics, operation)) {
         metrics->ok++;
         cut_off_on_answer(&metrics->cut_off, operation->load, operation->intended,
-                          operation->completed);
+                          operation->intended + latency);
     }
 }
 

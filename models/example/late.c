@@ -20,7 +20,7 @@ struct late {
 static void on_complete(void *context, const struct sq_operation *operation)
 {
     const struct late *late = context;
-    const sq_time took = operation->completed - operation->intended;
+    const sq_time took = sq_latency(operation);
     if (operation->outcome != SQ_OUTCOME_OK) {
         return;
     }

@@ -198,6 +198,24 @@ void attempt_send(struct call *call, sq_node node, struct call_attempt as)
     }
 }
 
+int64_t attempt_postpone(struct call *call, uint32_t index, int64_t ns)
+{
+    struct stub *stub = call->stub;
+    struct call_attempt *attempt = &call->out[index];
+    ns = min_i64(ns, world_now(stub->world) - attempt->sent_ns);
+    stub->count->sent -= is_measured(stub, attempt->sent_ns);
+    attempt->sent_ns += ns;
+    stub->count->sent += is_measured(stub, attempt->sent_ns);
+    if (index == 0) { /* its hedges wait at the same time */
+        call->deadline_at_ns = time_add(call->deadline_at_ns, ns);
+        call->hedge_at_ns = time_add(call->hedge_at_ns, ns);
+        call->excused_ns += ns;
+        call->excused_ns_max = max_i64(call->excused_ns_max, ns);
+        attempt_arm_waiting(call);
+    }
+    return ns;
+}
+
 struct call_attempt attempt_take(struct call *call, uint32_t index)
 {
     struct stub *stub = call->stub;

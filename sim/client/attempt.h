@@ -92,6 +92,8 @@ sq_node attempt_choose_node(struct call *call);
 void attempt_send(struct call *call, sq_node node, struct call_attempt as);
 /* Transmits the attempt; `channel` as in struct packet. */
 void attempt_ask(struct call *call, uint32_t index, uint32_t channel);
+/* Moves the attempt's start later by up to `ns`, but not past the present. Returns by how much. */
+int64_t attempt_postpone(struct call *call, uint32_t index, int64_t ns);
 /* Removes the attempt from those in flight, and returns it. */
 struct call_attempt attempt_take(struct call *call, uint32_t index);
 /* Reports the attempt's result to the breaker, pacer and outlier detection. The status is

@@ -57,7 +57,7 @@
 #define IDENTITY_BITS_MANY 20 /* of many loads, each can have fewer clients */
 #define USERS_MAX          1000000
 #define IDLE_NS            1000000 /* a virtual user waits so long if no contender is idle */
-#define CONFINED_IN_FLIGHT 8 /* operations, beyond which a confined load adds none */
+#define CONFINED_IN_FLIGHT 8       /* operations, beyond which a confined load adds none */
 
 enum {
     SOURCE_ALL = 0,   /* of an open load: what it does anyhow */
@@ -103,8 +103,8 @@ struct load {
     struct arrivals extra; /* above one: beside `arrivals` */
     struct rng extra_rng;
     sched_handle extra_event;
-    bool is_confined; /* a fault limits its keys */
-    bool has_failed; /* the operation that ended last */
+    bool is_confined;      /* a fault limits its keys */
+    bool has_failed;       /* the operation that ended last */
     struct vec sources;    /* struct source */
     uint32_t user_count;   /* closed loop: who act, before the factor */
     uint32_t active_count; /* and after it */
@@ -303,7 +303,7 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     const struct request_flow *flow = flows_at(&world->flows, load->index);
     if (flow != NULL) {
         struct flow_request *request = vec_at(&flow->requests, sender->request);
-        request->end_ns = operation->completed;
+        request->end_ns = operation->completed - operation->excused;
         request->error = status_error_of(operation);
         /* A follower that says so is not at fault. */
         if (result->status != SQ_E_NOT_LEADER || result->http_status == 0) {

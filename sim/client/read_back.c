@@ -5,6 +5,7 @@
 #include "sim/base/map.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/client/load.h"
 #include "sim/client/reader.h"
 #include "sim/client/request.h"
 #include "sim/core/net.h"
@@ -17,10 +18,15 @@
  * still get its updates. */
 #define TRIES_MAX 4
 
+struct held {
+    struct packet *packet;
+    int64_t since_ns;
+};
+
 struct guard {
     uint32_t tries_left; /* 0: the key is not guarded */
     bool is_reading;
-    struct vec held; /* struct packet *, in order of arrival */
+    struct vec held; /* struct held, in order of arrival */
 };
 
 struct load_reader {
@@ -64,7 +70,11 @@ static void init_load(struct read_back *read_back, uint32_t index)
     reader_init(&load->reader, world, index, SPEC_READER_RESTART);
     load->reader.counts = NULL; /* start_read allocates them */
     struct spec_client *policy = &load->reader.policy;
-    policy->timeout_ns = min_i64(max_i64(policy->timeout_ns / 2, 1), NS_PER_S);
+    /* A read needs as much time as the load's own. A lost datagram must leave time for another. */
+    const bool is_tcp = net_link_spec(world->spec, world->node_count + index,
+                                      world->spec->groups[policy->target_group].first)
+                            ->is_tcp;
+    policy->timeout_ns = min_i64(max_i64(policy->timeout_ns / (is_tcp ? 1 : 2), 1), NS_PER_S);
     policy->attempts_max = 1;
 }
 
@@ -102,7 +112,7 @@ void read_back_free(struct read_back *read_back)
     for (uint32_t i = 0; i < read_back->guards.count; i++) {
         struct guard *guard = vec_at(&read_back->guards, i);
         while (guard->held.count > 0) {
-            packet_unref(read_back->world->net, *(struct packet **)vec_pop(&guard->held));
+            packet_unref(read_back->world->net, ((struct held *)vec_pop(&guard->held))->packet);
         }
         vec_release(&guard->held);
     }
@@ -130,7 +140,7 @@ static void set_guard(struct read_back *read_back, uint64_t name)
     if (map_find(&read_back->index, name) == NULL) {
         map_put(&read_back->index, name, read_back->guards.count);
         struct guard *fresh = vec_push(&read_back->guards);
-        vec_init(&fresh->held, sizeof(struct packet *), UINT32_MAX);
+        vec_init(&fresh->held, sizeof(struct held), UINT32_MAX);
     }
     struct guard *guard = vec_at(&read_back->guards, (uint32_t)*map_find(&read_back->index, name));
     guard->tries_left = TRIES_MAX;
@@ -187,9 +197,16 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     guard->tries_left -= is_busy ? 1 : 0;
     guard->is_reading = false;
     struct vec held = guard->held;
-    vec_init(&guard->held, sizeof(struct packet *), UINT32_MAX);
+    vec_init(&guard->held, sizeof(struct held), UINT32_MAX);
     for (uint32_t i = 0; i < held.count; i++) {
-        struct packet *packet = *(struct packet **)vec_at(&held, i);
+        const struct held *update = vec_at(&held, i);
+        struct packet *packet = update->packet;
+        /* A node that leaves the read unanswered would have kept the update waiting too. */
+        if (result->status != SQ_E_TIMEOUT && packet->slot == 0) {
+            stub_excuse(load_stub(world->loads[packet->from - world->node_count],
+                                  packet_client(packet), world->nodes[packet->to].group_index),
+                        packet, world_now(world) - update->since_ns);
+        }
         /* Any other error, such as a redirect, is the update's as well. */
         if (!(has_succeeded || is_busy) || !read_back_holds(read_back, packet)) {
             node_receive(&world->nodes[packet->to], packet);
@@ -226,7 +243,7 @@ static bool holds_for(struct load_reader *load, struct packet *packet, uint64_t 
         spec_group_of(&load->reader.policy, key) != node->group_index) {
         return false;
     }
-    vec_append(&guard->held, (const void *)&packet);
+    vec_append(&guard->held, &(struct held){packet, world_now(node->world)});
     if (!guard->is_reading) {
         guard->is_reading = true;
         start_read(load, key, node, (uint32_t)*index);

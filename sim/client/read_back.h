@@ -6,7 +6,12 @@
  * A restart guards the keys of each load's latest acknowledged writes. An update of a guarded key
  * waits at its destination, like a delayed packet, while that node is asked to read the key. A
  * successful read removes the guard. Loads therefore keep their keys, retries and timeouts. The
- * final reads cover the keys that no load updates again. */
+ * final reads cover the keys that no load updates again.
+ *
+ * The update's timeout starts later by its wait for each read that the node answers. Its latency is
+ * that wait or its own time, whichever is longer, as if the two had run side by side. A stall of
+ * the store thus still counts. Example: after a wait of 40 ms, an update takes 60 ms, which is its
+ * latency. If the store had stalled the read for 500 ms, the latency would be 500 ms. */
 #ifndef SQUALL_SIM_READ_BACK_H
 #define SQUALL_SIM_READ_BACK_H
 

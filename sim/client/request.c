@@ -5,6 +5,9 @@
  * too short, the steps still count as executed, with unknown results. */
 #include "sim/client/request.h"
 
+#include "sim/base/order.h"
+#include "sim/core/world.h"
+
 #include <string.h>
 
 size_t request_size_max(uint32_t value_bytes)
@@ -123,7 +126,10 @@ static bool has_condition(const struct sq_operation *operation)
 
 void request_complete(struct history *history, uint64_t id, const struct stub_result *result)
 {
-    const struct sq_operation *operation = vec_at(&history->operations, (uint32_t)id);
+    struct sq_operation *operation = vec_at(&history->operations, (uint32_t)id);
+    /* A stall of the store may have delayed the read, so the longest wait remains (read_back.h). */
+    const int64_t took_ns = world_now(history->world) - operation->intended;
+    operation->excused = min_i64(result->excused_ns, took_ns - result->excused_ns_max);
     enum sq_status status = result->status;
     struct sq_kv_reply reply = {0};
     if (status == SQ_OK && operation->kind == SQ_KV_READ) {

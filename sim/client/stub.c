@@ -241,6 +241,8 @@ static void finish(struct call *call, enum sq_status status, const struct packet
         .sent_to = call->node,
         .data = packet != NULL ? packet->data : NULL,
         .size = packet != NULL ? packet->size : 0,
+        .excused_ns = call->excused_ns,
+        .excused_ns_max = call->excused_ns_max,
     };
     void (*on_done)(void *, uint64_t, const struct stub_result *) = call->on_done;
     void *context = call->context;
@@ -668,6 +670,7 @@ void stub_call(struct stub *stub, const struct stub_call_options *options)
     }
     call->has_condition = options->has_condition;
     call->hedge_at_ns = INT64_MAX;
+    call->excused_ns = call->excused_ns_max = 0;
     call->status = SQ_E_TIMEOUT;
     call->http_status = 0;
     call->on_attempt = options->on_attempt;
@@ -694,6 +697,18 @@ static uint32_t find_attempt(const struct call *call, uint32_t ordinal)
         index++;
     }
     return index;
+}
+
+void stub_excuse(struct stub *stub, struct packet *request, int64_t ns)
+{
+    struct call *call = call_find(&stub->calls, request->reply_to.call);
+    if (call == NULL || call->id != request->reply_to.call) {
+        return;
+    }
+    const uint32_t index = find_attempt(call, request->reply_to.attempt);
+    if (index < call->out_count) {
+        request->deadline_ns = time_add(request->deadline_ns, attempt_postpone(call, index, ns));
+    }
 }
 
 void stub_on_reply(struct stub *stub, const struct packet *packet)

@@ -33,6 +33,8 @@ struct stub_result {
     sq_node sent_to;      /* by the last attempt, or SQ_NODE_NONE */
     const void *data;     /* of the answer; good during the call-back only */
     size_t size;
+    int64_t excused_ns;     /* the sum of its waits in stub_excuse */
+    int64_t excused_ns_max; /* the longest of them */
 };
 
 struct stub_call_options {
@@ -95,6 +97,9 @@ void stub_call(struct stub *stub, const struct stub_call_options *options);
 /* An answer arrived for this stub (packet->reply_to.call and .attempt name the attempt; late or
  * unknown ones are ignored). */
 void stub_on_reply(struct stub *stub, const struct packet *packet);
+/* squall has held this request of the stub back for `ns`. Unless the attempt has already ended, it
+ * counts as sent that much later, and so gets its whole timeout and deadline. */
+void stub_excuse(struct stub *stub, struct packet *request, int64_t ns);
 /* The connections to a node are closed: attempts that went there before that instant will not be
  * answered, and nobody knows what became of them. Here and below a node that the stub never calls
  * changes nothing. */

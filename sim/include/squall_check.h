@@ -49,7 +49,15 @@ struct sq_operation {
     const uint64_t *words;
     uint32_t step_count;
     uint32_t word_count;
+    /* The time that squall's own reads after a restart have added to it. Since version 21. */
+    sq_time excused;
 };
+
+/* The latency of an operation that has completed. */
+static inline sq_time sq_latency(const struct sq_operation *operation)
+{
+    return operation->completed - operation->intended - operation->excused;
+}
 
 /* Was it answered as its client may expect? A condition that does not hold is an answer too: who
  * compares and sets has learned that somebody was faster. */
@@ -115,6 +123,8 @@ struct sq_life_event {
     uint32_t incarnation;
     enum sq_life what;
     bool is_isolated; /* at a crash, power loss or wipe: it never exchanged a message with a node */
+    bool is_spontaneous; /* at a crash or exit: the process ended by itself. Since version 21. */
+    bool is_closing;     /* the faults and loads have ended for good. Since version 21. */
 };
 
 /* A fault as it really happened. Called at its start (end == INT64_MAX) and again at its end. */

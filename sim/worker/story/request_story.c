@@ -87,7 +87,7 @@ static bool has_failed(const struct choice *choice, const struct sq_operation *o
 static int64_t wait_of(const struct choice *choice, const struct sq_operation *operation)
 {
     return (operation->completed < choice->end_ns ? operation->completed : choice->end_ns) -
-           operation->intended;
+           operation->intended - operation->excused;
 }
 
 /* The time from the operation's start until the next success of any operation. */
@@ -221,6 +221,10 @@ static void explain_operation(const struct choice *choice, struct text *out)
     if (operation->invoked > operation->intended) {
         story_add_span(out, " It first waited ", operation->invoked - operation->intended);
         text_add(out, " in the client.");
+    }
+    if (operation->excused > 0) {
+        story_add_span(out, " That omits ", operation->excused);
+        text_add(out, " for squall's own read of its key after a restart.");
     }
     explain_refusal(choice, out);
     text_add(out, "\n");

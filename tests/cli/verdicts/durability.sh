@@ -48,6 +48,23 @@ expect_outcome 3 'check("no-lost-acked-write").unknown == 1' -- run --seed 1 \
     --set 'system.groups.db.host.restart={policy: never}' --set 'system.groups.db.options.command=[timeout, "1", ./kv-log]' \
     --set 'system.groups.db.options.expectedExit={status: 124}'
 stored out/store 'SELECT events < 20000 FROM run'
+# An update's wait for such a read is no latency of the store, and uses up none of its timeout.
+scenario timed.yaml <<'END'
+time: {warmup: 2s, limit: 6s}
+system: {model: primary-backup, nodes: 2}
+network: {clients: {latency: 30ms, transport: tcp}}
+load: {writes: {rate: 50/s, workload: {recordCount: 20, updateProportion: 100%}}}
+client: {timeout: 100ms, deadline: 100ms}
+faults: [{name: crash, kind: NodeChaos, action: restart, selector: {node: n2}, at: 1950ms}]
+checks: [always: no-lost-acked-write]
+thresholds: {latency: ["max < 90ms"], success: ["rate > 99.9%"]}
+seeds: 1
+END
+expect_outcome 0 -- squall run timed.yaml
+# A stall of the store counts, even if the updates spend it waiting for the reads.
+expect_outcome 99 'claim("latency: max < 90ms").value > 400' -- squall run timed.yaml --set 'client={timeout: 1s, deadline: 1s}' \
+    --set 'faults=[{name: crash, kind: NodeChaos, action: restart, selector: {node: n2}, at: 3s},
+      {name: stall, kind: NodeChaos, action: pause, selector: {node: n1}, at: 3s, duration: 400ms}]'
 
 # ------------------------------------------------------------------------------------------------- triggers
 given 'log, acknowledges-before-fsync' "{$power, unsynced: lost, when: {event: acknowledged, count: 9}}" 'disk: {default: {fsync: 5ms}}'
