@@ -96,11 +96,8 @@ static bool has_other_cause(const struct answering *answering)
     return cases != NULL && cases[answering->answer.cell].has_stuck_service;
 }
 
-void answer_saturation(struct answering *answering)
+static void say_busiest(struct answering *answering)
 {
-    if (answering->has_saturation || !is_timing_failure(answering)) {
-        return;
-    }
     const struct run_spec *spec = answering->asked->cells[answering->answer.cell].spec;
     if (!(spec_has_programs(spec) || answering->has_collapse) || has_other_cause(answering)) {
         return;
@@ -119,4 +116,29 @@ void answer_saturation(struct answering *answering)
             answering, "the busiest resource was the %s of %s (%s)", row[UTILIZATION_RESOURCE].text,
             spec_group_label(answering->asked->cells[0].spec, row[UTILIZATION_GROUP].text), amount);
     }
+}
+
+/* A plugin's own admission control does not see these requests, which surprises its author. */
+static void say_starvation(struct answering *answering)
+{
+    const double starved_s = answering->figures->cells[answering->answer.cell].starved_s;
+    if (starved_s > 0) {
+        answer_say(answering,
+                   "requests waited up to %s in the host's queue before the plugin saw them, "
+                   "because squall does not preempt its work",
+                   question_duration(answering->arena, starved_s));
+        answer_say(answering, "to receive them at once, set host.cores above the number of the "
+                              "plugin's workers");
+    }
+}
+
+void answer_saturation(struct answering *answering)
+{
+    if (!is_timing_failure(answering)) {
+        return;
+    }
+    if (!answering->has_saturation) {
+        say_busiest(answering);
+    }
+    say_starvation(answering);
 }

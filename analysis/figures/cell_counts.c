@@ -6,6 +6,7 @@
 #include "analysis/figures/threshold_data.h"
 #include "analysis/measure/exits.h"
 #include "analysis/outcome/outcome.h"
+#include "sim/spec/check_kind.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -80,6 +81,7 @@ static void load_unanswered(struct loading *loading)
         loading->outcome_cells[row.cell].dropped = row.values[2].integer;
         loading->outcome_cells[row.cell].conflicts = row.values[3].integer;
         loading->outcome_cells[row.cell].gone = row.values[4].integer;
+        loading->cells[row.cell].has_died |= row.values[4].integer > 0;
     }
 }
 
@@ -122,6 +124,23 @@ static void load_nodes(struct loading *loading)
         nodes->count = row.values[1].integer;
         nodes->up = nodes->count - row.values[2].integer;
         nodes->down_runs += nodes->up < nodes->count ? row.values[3].integer : 0;
+    }
+    row = query_select(loading->query, OUTCOME_WHOLE,
+                       "SELECT DISTINCT r.cell_id, v.invariant FROM violation v CROSS JOIN run r "
+                       "USING(run_id)");
+    while (query_next(&row)) {
+        loading->cells[row.cell].has_died |= check_has(row.values[1].text, CHECK_DEATH);
+    }
+}
+
+static void load_starvation(struct loading *loading)
+{
+    struct query_rows row =
+        query_select(loading->query, OUTCOME_WHOLE,
+                     "SELECT r.cell_id, max(m.value)/1e9 FROM run r CROSS JOIN metric m ON "
+                     "m.run_id=r.run_id AND m.name='host.starved_ns all' GROUP BY 1");
+    while (query_next(&row)) {
+        loading->cells[row.cell].starved_s = row.values[1].real;
     }
 }
 
@@ -206,6 +225,7 @@ void load_cells(struct loading *loading)
     if (!loading->outcome->is_estimate) {
         load_writes(loading);
         load_nodes(loading);
+        load_starvation(loading);
         load_latencies(loading);
     }
 }

@@ -416,6 +416,11 @@ static void start_item(struct node *node)
     node->main_job.node = node->index;
     node->main_job.on_done = main_job_done;
     cpu_submit(&node->host->cpu, &node->main_job);
+    if (node->main_job.is_queued && node->current->kind == ITEM_REQUEST &&
+        !node->world->is_auditing) {
+        const int64_t waited_ns = world_now(node->world) - node->current->packet->arrived_ns;
+        node->starved_ns = waited_ns > node->starved_ns ? waited_ns : node->starved_ns;
+    }
 }
 
 /* -------------------------------------------------------------------------------------- running */
@@ -484,7 +489,9 @@ static void bury(struct node *node)
                                    world_event(world), death.how, death.text);
     }
     world->signature = NULL;
+    node->is_dying = true;
     node_crash(node, death.how != NULL ? SQ_LIFE_CRASH : SQ_LIFE_EXIT);
+    node->is_dying = false;
     if (node->has_left) {
         fault_start_again(world->faults, node);
     } else {

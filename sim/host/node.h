@@ -171,6 +171,8 @@ struct node {
     struct node_slot *slots;
     struct fs *fs;       /* its open files, locks and mappings (fs/fs.h); NULL: not mounted */
     uint64_t dropped;    /* items that did not fit */
+    int64_t starved_ns;  /* the longest time in the inbox of a request that then found no core */
+    bool is_dying;       /* the process has ended by itself, and is being removed */
     struct text unended; /* what it has printed of a line */
     struct acceptor acceptor;
     struct kernel kernel;

@@ -7,19 +7,22 @@
 #include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
+#include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program_memory.h"
 #include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
+#include "sim/spec/model.h"
 #include "sim/spec/program.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define ZOMBIES_MIN  5 /* a start script may leave a few behind once */
-#define SUBJECT_SIZE 160
-#define BUSY         (USAGE_FULL / 2)
+#define STARVED_NS_MIN (100 * NS_PER_MS)
+#define ZOMBIES_MIN    5 /* a start script may leave a few behind once */
+#define SUBJECT_SIZE   160
+#define BUSY           (USAGE_FULL / 2)
 
 static const char *const resource_names[USAGE_RESOURCE_COUNT] = {"CPU", "busiest-thread", "disk",
                                                                  "workers", "CPU-quota"};
@@ -245,6 +248,22 @@ static void add_overflows(const struct world *world, struct run_result *result)
     }
 }
 
+/* A plugin cannot see or reject the requests that wait for a core in its host's queue. */
+static void add_starvation(const struct world *world, struct run_result *result)
+{
+    int64_t longest_ns = 0;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        if (node->starved_ns > longest_ns && node->group->model_name != NULL &&
+            spec_is_plugin(node->group->model_name)) {
+            longest_ns = node->starved_ns;
+        }
+    }
+    if (longest_ns >= STARVED_NS_MIN) {
+        add_metric(result, "host.starved_ns ", "all", (double)longest_ns);
+    }
+}
+
 void usage_export(const struct world *world, struct run_result *result)
 {
     const struct usage *usage = world->usage;
@@ -266,6 +285,7 @@ void usage_export(const struct world *world, struct run_result *result)
         add_tier(usage, &usage->tiers[i], result);
     }
     add_overflows(world, result);
+    add_starvation(world, result);
     const struct traffic_hop *hops[TRAFFIC_HOPS_MAX];
     const uint32_t hop_count = traffic_finish(world, hops);
     for (uint32_t i = 0; i < hop_count; i++) {

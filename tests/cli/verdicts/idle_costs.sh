@@ -68,6 +68,39 @@ doubted faults.slow "$slow" "$latency" --set system.host=null
 trusted "$slow" "$latency" --set system.host=null --set system.model=./paying.so
 trusted "$slow" "$latency" --set system.host.cpu.perOperation=0s --set system.host.cpu.perMessage=50us
 
+# A worker that keeps the only core makes requests wait where the plugin cannot reject them.
+cat >queue.c <<'END'
+#include "squall.h"
+static unsigned queued;
+static struct sq_reply_to callers[8];
+static sq_fiber worker;
+static void work(struct sq_env *env, void *argument)
+{
+    for (;;) {
+        while (queued == 0) env->fiber->park(env);
+        env->cpu->work(env, 10000000);
+        env->call->reply(env, callers[0], SQ_OK, SQ_NODE_NONE, &(struct sq_kv_reply){0}, sizeof(struct sq_kv_reply));
+        memmove(callers, callers + 1, --queued * sizeof(*callers));
+    }
+}
+static void request(struct sq_env *env, const struct sq_request *request)
+{
+    if (queued == 8) return env->call->reply(env, request->reply_to, SQ_E_OVERLOADED, SQ_NODE_NONE, NULL, 0);
+    callers[queued++] = request->reply_to;
+    env->fiber->unpark(env, worker);
+}
+static enum sq_status boot(struct sq_env *env) { worker = env->fiber->spawn(env, work, NULL); return SQ_OK; }
+static const struct sq_model model = {
+    .abi_version = SQ_ABI_VERSION, .size = sizeof(model), .name = "queue", .version = "1", .boot = boot, .request = request};
+const struct sq_model *squall_plugin_v1(void) { return &model; }
+END
+plugin -o queue.so queue.c
+queue=(--set system.model=./queue.so --set system.host=null --set faults.spike.factor=300%)
+starved='.answer.text | contains("host.cores")'
+expect_outcome 99 "$starved" -- run "${queue[@]}" --set 'thresholds={latency: ["max < 200ms"]}'
+expect_outcome 0 -- run "${queue[@]}" --set system.host.cores=2 --set 'thresholds={latency: ["max < 200ms"]}'
+expect_outcome 99 "$starved | not" -- run "${queue[@]}" --set system.host.cores=2 --set 'thresholds={latency: ["max < 20ms"]}'
+
 # ---------------------------------------------------------------------------------------------- built-in models, groups and sweeps
 doubted main.perOperation --set system.model=server
 trusted --set system.model=primary-backup --set system.nodes=3
