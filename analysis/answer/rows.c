@@ -191,11 +191,10 @@ static struct row_fact nodes_of(struct answering *answering, uint32_t index)
     const bool is_single = cell->nodes.count == 1 + node_set_count(&clients);
     const char *replicas = is_single ? "" : "; replicas not compared";
     bool differ = false;
-    bool has_died = cell->gone > 0;
+    const bool has_died = answering->figures->cells[index].has_died;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const char *name = outcome->checks[i].name;
         const struct check_row *row = figures_check(answering->figures, index, name);
-        has_died |= row != NULL && row->violated + row->known > 0 && check_has(name, CHECK_DEATH);
         if (row != NULL && !differ &&
             (check_has(name, CHECK_OF_REPLICAS) || strcmp(name, SPEC_AGREES_CHECK) == 0)) {
             differ = row->violated + row->known > 0;

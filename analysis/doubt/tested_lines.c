@@ -538,11 +538,8 @@ static void describe_programs(struct testing *testing)
     const char *where = testing->judging->outcome->failing > 0 ? "each passing run" : "each run";
     /* A known bug can stop a node of a service in a run that passes, or that was then repeated. */
     bool has_exit = false;
-    struct query_rows row = query_select(testing->judging->query, OUTCOME_WHOLE,
-                                         "SELECT DISTINCT r.cell_id, v.invariant FROM violation v "
-                                         "CROSS JOIN run r USING(run_id) WHERE v.known");
-    while (query_next(&row)) {
-        has_exit |= check_has(row.values[1].text, CHECK_DEATH);
+    for (uint32_t i = 0; i < testing->judging->asked->cell_count; i++) {
+        has_exit |= testing->judging->figures->cells[i].has_died;
     }
     if (services.count > 0 && !has_exit) {
         const bool has_names =

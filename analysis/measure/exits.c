@@ -7,7 +7,8 @@
  * stays down fails process.runs instead.
  *
  * It also counts the nodes that were down or paused at the end for any reason, with the same
- * exceptions. */
+ * exceptions. At the time limit, squall restarts stopped nodes. One whose process had ended by
+ * itself still counts as down, because the system did not bring it back. */
 #include "analysis/measure/exits.h"
 
 #include "analysis/measure/measure.h"
@@ -20,6 +21,7 @@ struct exits {
     struct node_set members;
     struct node_set down;
     struct node_set exited;
+    struct node_set dead; /* ended by itself, and was not restarted before the time limit */
 };
 
 static bool begin(struct measure *measure)
@@ -55,9 +57,12 @@ static void on_life(struct measure *measure, const struct sq_life_event *life)
     if (what == SQ_LIFE_BOOT) {
         node_set_add(&exits->members, life->node);
     }
+    if (!life->is_closing && (life->is_spontaneous || what == SQ_LIFE_BOOT)) {
+        set_member(&exits->dead, life->node, life->is_spontaneous);
+    }
     if (node_set_has(&exits->members, life->node)) {
-        set_member(&exits->down, life->node,
-                   what != SQ_LIFE_BOOT && what != SQ_LIFE_READY && what != SQ_LIFE_RESUME);
+        const bool is_up = what == SQ_LIFE_BOOT || what == SQ_LIFE_READY || what == SQ_LIFE_RESUME;
+        set_member(&exits->down, life->node, !is_up || node_set_has(&exits->dead, life->node));
     }
 }
 

@@ -43,7 +43,9 @@ void world_life(struct world *world, const struct sq_env *node, enum sq_life wha
                                      .incarnation = node->incarnation,
                                      .what = what,
                                      .is_isolated =
-                                         is_loss && !net_has_peer(world->net, node->self)};
+                                         is_loss && !net_has_peer(world->net, node->self),
+                                     .is_spontaneous = world->nodes[node->self].is_dying,
+                                     .is_closing = world->is_auditing};
         world->observer->on_life(world->observer->context, &life);
     }
 }

@@ -53,6 +53,9 @@ END
     snapshot panic grep '^  nodes '
     expect_outcome 0 '.cells[0].nodes == {count: 3, up: 2, down_runs: 2}' -- squall run panic.yaml --allow-processes --out stopped \
         --set knownDefects=null --set 'system.options.expectedExit={status: 2}' --set system.host.restart.policy=never
+    # squall's own restart at the time limit does not make a dead node count as up.
+    expect_outcome 1 '.cells[0].nodes == {count: 3, up: 2, down_runs: 2}' -- squall run panic.yaml --allow-processes --out dead \
+        --set knownDefects=null --set checks=null
 fi
 
 # In a sweep, the facts that differ are columns, and the others stay rows.

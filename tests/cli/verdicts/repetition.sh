@@ -140,6 +140,9 @@ done
 # shellcheck disable=SC2016
 expect_outcome 3 'all(.findings[]; .accepted)' -- campaign synced.yaml --set 'knownDefects=[{signature: process.runs *, reason: a crash}]' \
     --set 'system.groups.store.options.command=[busybox, sh, -c, "mkdir lock && sync && exec $0 store", ./notes]'
+# The summary admits a death in a run that was then repeated, and calls no service running.
+expect_outcome 0 '.cells[0].nodes.down_runs == 0' 'any(.answer.rows[]; .text | contains("died"))' 'all(.tested[]; .topic != "services")' -- \
+    campaign locked.yaml
 expect 0 'process.runs exited' -- command squall run locked.yaml --allow-processes -j1 --restart
 seed=$(rows out/locked/results.sqlite "SELECT seed FROM run JOIN note USING(run_id) WHERE kind='spoiled-run'")
 expect 3 'process.runs exited' -- command squall run locked.yaml --allow-processes -j1 "$early" --seed 1 --out always
