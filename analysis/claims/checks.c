@@ -92,7 +92,7 @@ static void claim_check(struct judging *judging, const struct check_row *row,
                                .is_expected = is_expected,
                                .is_open = is_open || row->is_idle,
                                .is_idle = row->is_idle,
-                               .line = check != NULL ? check->place.line : 0,
+                               .line = check != NULL ? judging_line(judging, check->place) : 0,
                                .message = row->is_idle           ? "no run exercised this check"
                                           : row->missing != NULL ? row->missing
                                                                  : row->message,
@@ -235,7 +235,7 @@ static void claim_probes(struct judging *judging)
                                       : arena_printf(&judging->outcome->arena, "hit in %lld %s",
                                                      (long long)hits, hits == 1 ? "run" : "runs"),
                 .status = hits == 0 ? EXIT_UNKNOWN : EXIT_HELD,
-                .line = spec->checks[i].place.line,
+                .line = judging_line(judging, spec->checks[i].place),
             });
     }
 }

@@ -78,7 +78,7 @@ static void claim_verdict(struct judging *judging, uint32_t index)
                      .name = list_verdicts(judging, spec->verdicts_expected),
                      .observed = arena_printf(&judging->outcome->arena, "%lld of %lld runs",
                                               (long long)expectation->right, (long long)cell->runs),
-                     .line = spec->expect_place.line,
+                     .line = judging_line(judging, spec->expect_place),
                      .status = cell->runs == 0          ? EXIT_UNKNOWN
                                : is_met                 ? EXIT_HELD
                                : expectation->wrong > 0 ? EXIT_CHECK_FAILED
@@ -146,7 +146,7 @@ static void claim_violation(struct judging *judging, uint32_t index)
             .name = list_checks(judging, spec),
             .observed = arena_printf(arena, "seen in %lld of %lld runs", (long long)counts.expected,
                                      (long long)runs),
-            .line = spec->expect_place.line,
+            .line = judging_line(judging, spec->expect_place),
             .status = is_missed ? EXIT_CHECK_FAILED
                       : is_open ? EXIT_UNKNOWN
                                 : EXIT_HELD,

@@ -373,8 +373,9 @@ static bool is_row(const struct outcome_fault *row, const char *name, const char
 
 /* The row of a fault, which is in several cells of a sweep, and may be another action in each. The
  * faults of the mix share one row for each action. */
-static struct outcome_fault *find_row(struct outcome *outcome, const struct spec_fault *fault)
+static struct outcome_fault *find_row(struct judging *judging, const struct spec_fault *fault)
 {
+    struct outcome *outcome = judging->outcome;
     uint32_t i = 0;
     while (i < outcome->fault_count &&
            !is_row(&outcome->faults[i], fault->name, actions[fault->action])) {
@@ -385,7 +386,7 @@ static struct outcome_fault *find_row(struct outcome *outcome, const struct spec
             .name = fault->mixed != NULL ? "(random mix)" : fault->name,
             .is_of_mix = fault->mixed != NULL,
             .action = actions[fault->action],
-            .line = fault->place.line,
+            .line = judging_line(judging, fault->place),
             .asked = NAN,
             .asked_most = NAN,
             .effect = "",
@@ -407,7 +408,7 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
 {
     const struct spec_fault *fault = effect->fault;
     struct arena *arena = &judging->outcome->arena;
-    struct outcome_fault *row = find_row(judging->outcome, fault);
+    struct outcome_fault *row = find_row(judging, fault);
     double least;
     double most;
     share_range(fault, &least, &most);
@@ -478,7 +479,7 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         .topic = "fault",
         .name = effect->fault->name,
         .status = EXIT_HELD,
-        .line = effect->fault->place.line,
+        .line = judging_line(judging, effect->fault->place),
     };
     /* A power loss also discards memory, so it can cause a failure without any loss on disk. */
     if (effect->power.unsynced > 0 && effect->power.discarded == 0 && effect->failed_runs == 0 &&

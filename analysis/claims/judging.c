@@ -4,8 +4,19 @@
 #include "analysis/claims/determinism.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/text.h"
 
 #include <math.h>
+#include <string.h>
+
+uint32_t judging_line(const struct judging *judging, struct spec_place place)
+{
+    const struct run_spec *spec = judging->asked->cells[0].spec;
+    const bool is_inherited = spec->extends_line > 0 && place.line > 0 &&
+                              strcmp(place.file, spec->file) != 0 &&
+                              !text_glob("--set *", place.file);
+    return is_inherited ? spec->extends_line : place.line;
+}
 
 void judging_claim(struct judging *judging, struct outcome_claim claim)
 {

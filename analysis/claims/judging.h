@@ -55,6 +55,9 @@ void judging_ask_cell(struct judging *judging, const char *sql, uint32_t cell,
                                      const struct results_row *row));
 /* Adds a claim; texts that are NULL become "". */
 void judging_claim(struct judging *judging, struct outcome_claim claim);
+/* The line for a claim. Reports name only the scenario's own file, so an inherited key has the line
+ * of `extends`. */
+uint32_t judging_line(const struct judging *judging, struct spec_place place);
 /* Visits the claims of a cell, starting with NULL. No claim may be added meanwhile. */
 struct outcome_claim *judging_next_claim(const struct judging *judging, uint32_t cell,
                                          struct outcome_claim *claim);

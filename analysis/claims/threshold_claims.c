@@ -196,7 +196,7 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
         .is_idle = isnan(judged->observed),
         .gap = judged->is_timed_out ? "client-timeout" : NULL,
         .names_cell = judged->reason == NULL && spec->than != NULL,
-        .line = spec->place.line,
+        .line = judging_line(judging, spec->place),
         .message =
             judged->reason != NULL ? judged->reason
             : spec->than == NULL
@@ -217,7 +217,8 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     }
     judging_claim(judging, claim);
     const struct results_threshold row = {cell->id, claim.name, judged->observed,
-                                          judgements[judged->verdict], spec->place.line};
+                                          judgements[judged->verdict],
+                                          judging_line(judging, spec->place)};
     vec_append(&judging->thresholds, &row);
 }
 
@@ -330,7 +331,7 @@ void judge_limits(struct judging *judging)
                                        .observed = "applies to no configuration",
                                        .value = NAN,
                                        .status = EXIT_UNKNOWN,
-                                       .line = spec->place.line,
+                                       .line = judging_line(judging, spec->place),
                                    });
         }
     }

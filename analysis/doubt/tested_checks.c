@@ -19,8 +19,9 @@ void list_check(struct testing *testing, const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->check_count; i++) {
         const struct spec_check *check = &spec->checks[i];
-        testing_add(testing,
-                    (struct part){.name = check->name, .index = i, .line = check->place.line});
+        testing_add(testing, (struct part){.name = check->name,
+                                           .index = i,
+                                           .line = judging_line(testing->judging, check->place)});
     }
 }
 
@@ -82,9 +83,10 @@ void list_threshold(struct testing *testing, const struct run_spec *spec)
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *threshold = &spec->thresholds[i];
         if (!threshold->is_elsewhere) {
-            testing_add(
-                testing,
-                (struct part){.name = threshold->text, .index = i, .line = threshold->place.line});
+            testing_add(testing,
+                        (struct part){.name = threshold->text,
+                                      .index = i,
+                                      .line = judging_line(testing->judging, threshold->place)});
         }
     }
 }

@@ -26,7 +26,7 @@ void list_fault(struct testing *testing, const struct run_spec *spec)
         if (fault->mixed == NULL) {
             testing_add(testing, (struct part){.name = fault->name,
                                                .index = i,
-                                               .line = fault->place.line,
+                                               .line = judging_line(testing->judging, fault->place),
                                                .is_shared = true});
         }
     }

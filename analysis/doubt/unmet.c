@@ -36,7 +36,7 @@ static void report(struct judging *judging, uint32_t cell, const struct spec_unm
                          &(struct interference){.kind = unmet->kind,
                                                 .subject = unmet->subject,
                                                 .text = unmet->text,
-                                                .line = unmet->place.line});
+                                                .line = judging_line(judging, unmet->place)});
 }
 
 static uint64_t key_of(const struct spec_unmet *unmet)

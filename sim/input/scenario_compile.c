@@ -80,7 +80,7 @@ static const struct yaml_node *apply_some(const struct scenario *scenario,
         const struct scenario_setting *setting = &settings[index];
         const struct yaml_node *system =
             system_files_change_groups(is_compose ? yaml_find(tree, "system") : scenario->system,
-                                  setting->path, setting->value, arena);
+                                       setting->path, setting->value, arena);
         if (system != NULL && is_compose) {
             tree = yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
         }
@@ -117,8 +117,8 @@ static const char *folder_for(const struct scenario *scenario, const struct yaml
 }
 
 const struct yaml_node *scenario_with_written_system(const struct scenario *scenario,
-                                                   const struct yaml_node *tree,
-                                                   struct arena *arena)
+                                                     const struct yaml_node *tree,
+                                                     struct arena *arena)
 {
     const struct yaml_node *key = yaml_find_key(tree, "system");
     tree = system_files_without_services(tree, arena);
@@ -238,9 +238,8 @@ static const struct yaml_node *with_cpu_costs(const struct scenario *scenario,
 
 /* Warns of what the settings discard on the way from `tree` to `last`. */
 static void check_discards(const struct scenario *scenario, const struct yaml_node *tree,
-                           const struct yaml_node *last,
-                           const struct scenario_setting *settings, uint32_t count,
-                           struct diag *diag)
+                           const struct yaml_node *last, const struct scenario_setting *settings,
+                           uint32_t count, struct diag *diag)
 {
     struct arena arena;
     arena_init(&arena);
@@ -334,6 +333,8 @@ bool scenario_compile_with(struct case_memo *memo, const struct scenario *scenar
         first.build.sweeps_timeout |= text_glob("*client.timeout", settings[i].path);
     }
     spec->file = scenario->file;
+    const struct yaml_node *extends = yaml_find(scenario->own, "extends");
+    spec->extends_line = extends != NULL ? extends->place.line : 0;
     first.spec = *spec;
     build_finish(first.build);
     if (diag->count > before) {

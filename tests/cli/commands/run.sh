@@ -223,6 +223,10 @@ formats 2 tiny.yaml echo.yaml bad.yaml probe.yaml
 holds 'a document holds all scenarios' [ "$(grep -c '<testsuite ' f.xml)" = 4 ]
 formats 1 echo.yaml tiny.yaml --fail-fast
 holds 'one that was not begun is no pass' grep -q '^<testcase classname="tiny".*<skipped ' f.xml
+# An inherited check has no line of its own in the file that the reports name.
+printf '%s\n' '# A variant' 'extends: echo.yaml' 'name: heir' >heir.yaml
+expect_outcome 1 'claim("no-lost-acked-write").line == 2' -- squall run heir.yaml
+expect 1 'no-lost-acked-write" file="heir.yaml" line="2"' -- squall gate out/heir --format junit
 expect 0 '^\{"format":1,"status":0,' '!tiny: PASS' -- squall run -q tiny.yaml --format json
 expect 0 '^tiny: PASS' '!"format"' -- squall run -q tiny.yaml --format json=f.json
 expect 2 @unknown-format=junit -- squall run tiny.yaml --format jnit
