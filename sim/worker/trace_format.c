@@ -140,9 +140,22 @@ void trace_add_operation(struct text *out, const struct world *world,
 
 /* ------------------------------------------------------------------------------------ messages */
 
+/* squall's HTTP client makes up this status so that the final read of a missing record is repeated
+ * (sim/client/finder.h). An error of the server has its HTTP status as the data. */
+static bool is_pending_record(const struct world *world, const struct packet *packet)
+{
+    if (packet->to < world->node_count || packet->slot == 0 || packet->status != SQ_E_UNAVAILABLE ||
+        packet->size > 0) {
+        return false;
+    }
+    const struct spec_load *load = &world->spec->loads[packet->to - world->node_count];
+    return load->session != NULL && load->session->find != NULL;
+}
+
 void trace_add_status(struct text *out, const struct world *world, const struct packet *packet)
 {
-    text_add(out, status_word(packet->status));
+    text_add(out, is_pending_record(world, packet) ? "record not returned yet"
+                                                   : status_word(packet->status));
     if (packet->leader != SQ_NODE_NONE) {
         text_printf(out, ", ask %s", trace_who(world, packet->leader));
     }

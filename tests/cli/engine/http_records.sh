@@ -27,6 +27,7 @@ for find in '"/notes/{id}"' '"{url}"' '"/notes?page={page}"' '"/notes?skip={page
     expect_outcome 1 "$lost" -- send "$insert, {operation: find, path: $find}" "$web.WIPES=1"
 done
 expect 1 "'app' .* 700000001" POST -- send "$by_id" "$web.WIPES=1"
+expect 1 '> audit +response: record' -- squall replay out/notes --allow-processes --reruns 0
 expect_outcome 3 '.cells[0].unanswered["wrong-content"] > 0' -- send "${by_id/created/absent}"
 # A find that never works proves no loss, but a working one does if all records are gone.
 expect_outcome 3 '.failures[0].reason == "missing-evidence"' -- send "$insert, {operation: find, path: '/notes/999{id}'}"
