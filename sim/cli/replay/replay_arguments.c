@@ -323,9 +323,23 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
     }
 }
 
+/* An option may be abbreviated, and its argument may be a word of its own. */
+static void note_output(const char *argument, const struct argp_state *state)
+{
+    struct replay_arguments *arguments = state->input;
+    const int word_count = state->argv[state->next - 1] == argument ? 2 : 1;
+    for (int i = 1; i <= word_count && arguments->output_count < REPLAY_OUTPUT_WORDS_MAX; i++) {
+        arguments->outputs[arguments->output_count++] = state->argv[state->next - i];
+    }
+}
+
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
     struct replay_arguments *arguments = state->input;
+    if (key == KEY_PACK || key == KEY_SAVE || key == KEY_FORMAT || key == KEY_RECORD ||
+        key == KEY_GIT) {
+        note_output(argument, state);
+    }
     switch (key) {
     case 's':
         parse_seed(state, arguments, argument);

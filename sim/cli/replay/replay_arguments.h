@@ -12,6 +12,8 @@
 
 #include <stdio.h>
 
+#define REPLAY_OUTPUT_WORDS_MAX 32
+
 struct replay_arguments {
     const char *scenario; /* or results: a directory or a file */
     const char *label;    /* cell label; NULL: the first cell */
@@ -40,6 +42,9 @@ struct replay_arguments {
     struct replay_gdb gdb;
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */
     char **argv;
+    /* The words of the options that write the results of the whole run. */
+    const char *outputs[REPLAY_OUTPUT_WORDS_MAX];
+    uint32_t output_count;
     const char *logged; /* names of nodes */
     bool hides_syscalls;
     bool is_traced;

@@ -122,21 +122,33 @@ static void add_guilty_fault(struct telling *telling, const struct result_violat
     write_story(telling, &story, out);
 }
 
-/* The damaged files often show the failure without squall. */
+static bool is_output(const struct replay_arguments *arguments, const char *word)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < arguments->output_count; i++) {
+        is_found |= arguments->outputs[i] == word;
+    }
+    return is_found;
+}
+
+/* The damaged files often show the failure without squall. The command stops early, so it must not
+ * write the other outputs again. */
 static void add_export_command(const struct telling *telling)
 {
     const struct replay_arguments *arguments = telling->stories->arguments;
     char *words = NULL;
     size_t size = 0;
     if (telling->damaged[0] == '\0' || arguments->inspection.option != NULL ||
-        arguments->is_bisecting) {
+        arguments->is_bisecting || arguments->is_debugged) {
         return;
     }
     FILE *line = open_memstream(&words, &size);
     ASSERT(line != NULL);
     for (char **word = arguments->argv + 1; *word != NULL; word++) {
-        (void)fputc(' ', line);
-        print_quoted(line, *word);
+        if (!is_output(arguments, *word)) {
+            (void)fputc(' ', line);
+            print_quoted(line, *word);
+        }
     }
     (void)fclose(line);
     text_printf(telling->stories->out,

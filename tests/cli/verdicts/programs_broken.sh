@@ -90,6 +90,10 @@ cp "$log" stored.txt
 holds 'the stored story differs' diff <(grep '^    ' rerun.txt) <(grep '^    ' stored.txt)
 expect 0 -- typed "$(grep -e --copy-files stored.txt)"
 holds 'the damaged log was not exported' [ -n "$(find damaged-files -name log -empty)" ]
+# That command omits the options that need the whole run.
+rm -r damaged-files
+expect 0 -- squall replay --pack s.bundle s.yaml --allow-processes --reruns 0 --form=json=s.json
+expect 0 -- typed "$(grep -e --copy-files "$log")"
 
 # A shrunk scenario passes after the fix, even if the search was cut short.
 expect 0 -- squall shrink s.yaml --allow-processes --seed 1 --max-runs 20 -o small.yaml
