@@ -373,6 +373,28 @@ static void say_results(struct answering *answering, const struct outcome_claim 
     }
 }
 
+/* A denial that causes no doubt is stored as a server's error, with its group as the subject. An
+ * outage test has its own note on such errors. */
+static void say_denial(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind != OUTCOME_UNMET || strcmp(claim->topic, "server-error") != 0 ||
+            outcome->cells[claim->cell].status == EXIT_HELD) {
+            continue;
+        }
+        const struct run_spec *spec = answering->asked->cells[claim->cell].spec;
+        for (uint32_t k = 0; spec->outage == NULL && k < spec->group_count; k++) {
+            if (strcmp(claim->name + strlen("server-error: "), spec->groups[k].name) == 0) {
+                answer_say(answering, "%srequests were denied by %s",
+                           answer_with(answering, claim->cell), claim->observed);
+                return;
+            }
+        }
+    }
+}
+
 static void say_all(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -396,6 +418,7 @@ static void say_all(struct answering *answering)
     } else {
         say_results(answering, decisive);
         answer_saturation(answering);
+        say_denial(answering);
         if (outcome->inconclusive > 0 && decisive == NULL) {
             answer_say(answering, "%lld of %s %s inconclusive", (long long)outcome->inconclusive,
                        answer_total(answering, outcome->runs),

@@ -2,11 +2,14 @@
 #include "sim/host/program/first_reply.h"
 
 #include "sim/host/node.h"
+#include "sim/host/program/last_output.h"
 #include "sim/host/program/operator_ready.h"
 #include "sim/host/program/peer.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/services.h"
 #include "sim/spec/check_kind.h"
+
+#include <string.h>
 
 static struct first_reply *state_of(const struct node *node)
 {
@@ -59,6 +62,18 @@ static bool are_closes_explained(const struct node *node)
     return is_explained;
 }
 
+/* A handler that throws closes the connection too, which only the server's output shows. */
+static const char *explain_closes(const struct node *node)
+{
+    const struct last_output *output = services_last_output(node);
+    const char *line = output->error.text[0] != '\0' ? output->error.text : output->last.text;
+    if (strcmp(state_of(node)->sign, FIRST_REPLY_CLOSES) != 0) {
+        return "";
+    }
+    return line[0] == '\0' ? ", as a port with TLS does"
+                           : arena_printf(&node->world->arena, ", and logged `%.200s`", line);
+}
+
 void first_reply_finish(struct world *world)
 {
     for (sq_node i = 0; world->services != NULL && i < world->node_count; i++) {
@@ -68,9 +83,9 @@ void first_reply_finish(struct world *world)
             (state->violation != NULL || !are_closes_explained(node))) {
             program_interfere(&node->env, INTERFERENCE_INCOMPATIBLE_SERVER,
                               arena_printf(&world->arena,
-                                           "squall's client got no valid reply (%s %s), in the "
+                                           "squall's client got no valid reply (%s %s%s), in the "
                                            "group",
-                                           node->env.name, state->sign));
+                                           node->env.name, state->sign, explain_closes(node)));
         }
     }
 }

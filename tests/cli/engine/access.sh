@@ -46,12 +46,22 @@ expect_outcome 0 "$compared" -- run "$variable.RIGHTS=-@dangerous" "$variable.MO
 expect_outcome 0 "$compared" -- run "$variable.MORE=--logfile log --rename-command ROLE hidden"
 expect_outcome 0 "$compared" -- run "$variable.RIGHTS=-role" --set load.writes.workload.type=compare-and-set
 expect_outcome 3 "$(doubted rejected-login NOPERM)" -- run "$variable.RIGHTS=-set"
+# The load is served, and only the final reads are denied.
+expect_outcome 3 '.answer.text | contains("NOPERM")' -- run "$variable.RIGHTS=-get" --set system.nodes=1 --set faults=null \
+    --set load.writes.workload.updateProportion=100% --set 'checks=[always: no-lost-acked-write]'
 expect_outcome 3 "$(doubted rejected-login NOPERM)" -- run "$variable.RIGHTS=-wait" --set system.options.wait=1
 expect_outcome 3 "$(doubted rejected-login 'unknown command')" -- run "$variable.MORE=--rename-command GET hidden"
 expect_outcome 3 "$(doubted incompatible-server TLS)" -- run --set "system.options.setup=[sh, -c, $certificate]" \
     "$variable.MORE=--port 0 --tls-port 6379 --tls-cert-file crt --tls-key-file key --tls-ca-cert-file crt --tls-replication yes"
 expect_outcome 3 "$(doubted incompatible-server TLS)" -- run --set system.options.protocol=http --set system.options.port=6379 \
     --set system.options.credentials=null --set checks=null
+# A handler that throws closes the connection too.
+cat >throws.py <<'END'
+import socketserver
+socketserver.TCPServer(("", 80), lambda *_: misspelled).serve_forever()
+END
+expect_outcome 3 "$(doubted incompatible-server misspelled)" -- run --set system.nodes=1 --set faults=null --set checks=null \
+    --set system.options=null --set 'system.options={protocol: http, command: [python3, -S, ./throws.py], ready: {port: 80}}'
 
 # ---------------------------------------------------------------------------------------------- etcd
 cat >s.yaml <<'END'
