@@ -248,7 +248,8 @@ static void add_omitted(struct tabling *tabling, const struct spec_outage *outag
     add_note(tabling, "omitted",
              arena_printf(tabling->arena,
                           "This smoke test omitted random faults, the scenario's own faults, the "
-                          "power loss just after installation, short restarts%s%s, and kills and "
+                          "power loss just after installation, short restarts, the failover "
+                          "cases%s%s, and kills and "
                           "partitions over 10 s. A full test adds them.",
                           tabling->asked->seeds.count == 1 ? ", further seeds" : "",
                           outage->may_end_early ? ", the wait for late crashes" : ""));

@@ -45,7 +45,7 @@ expect 0 -- squall merge parts
 expect_outcome 0 '.runs == 6 and .missing == 0' -- squall gate parts
 
 # ------------------------------------------------------------------------------------------------------- smoke
-omits='any(.outage_notes[]; .topic == "omitted")'
+omits='any(.outage_notes[]; .topic == "omitted" and (.text | contains("failover")))'
 expect_outcome 0 '.runs == 2' "$omits" -- site --smoke --out late --set $lost=60
 stored late 'SELECT max(sim_ns) < 50e9 FROM run'
 expect_outcome 0 "$omits" -- squall gate late
