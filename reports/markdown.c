@@ -3,6 +3,7 @@
  * Markdown for GitHub and GitLab. For each scenario it lists the claims that did not pass, with
  * replay commands, and the cells. GitHub rejects a summary above 1 MiB, so each scenario gets a
  * part of that limit. Tables are truncated there and state the number of omitted rows. */
+#include "analysis/answer/question.h"
 #include "analysis/tables/case_causes.h"
 #include "reports/formats.h"
 #include "reports/story/write_story.h"
@@ -177,10 +178,9 @@ static void add_share(struct text *row, double share)
     }
 }
 
-static void add_recovery(struct text *row, const struct outcome_cell *cell)
+static void add_recovery(struct text *row, const struct outcome_cell *cell, struct arena *arena)
 {
-    char mean[32];
-    snprintf(mean, sizeof(mean), "%.3g s", recovery_summary_mean_s(cell));
+    const char *mean = question_duration(arena, recovery_summary_mean_s(cell));
     const struct recovery_summary recovery = recovery_summary_of_cell(cell, mean);
     text_add(row, " ");
     recovery_summary_add(row, &recovery);
@@ -210,7 +210,7 @@ static void add_cells(struct text *out, const struct outcome *outcome, size_t en
                     (long long)cell->unknown, (long long)cell->error);
         add_share(&table.row, cell->success.value);
         add_share(&table.row, cell->availability.value);
-        add_recovery(&table.row, cell);
+        add_recovery(&table.row, cell, &arena);
         end_row(&table);
     }
     end_table(&table);

@@ -72,6 +72,16 @@ shows '!^ +steady +[0-9]+ +500ms'
 expect 0 '^ +steady +[0-9]+ +500ms' -- squall run tiny.yaml --seeds 1 --set client.retry.maxAttempts=2
 
 expect 0 '^\* requests: ' '^\* \*\*writes\*\* ' -- squall gate tiny --format markdown
+# A recovery of over 1,000 s has no exponent.
+scenario backlog.yaml <<'END'
+time: {warmup: 0s, limit: 5000s}
+system: {model: sqlite-single, nodes: 1, host: {cpu: {perMessage: 900ms}}}
+load: {users: {rate: 1/s, workload: {updateProportion: 0%}}}
+client: {timeout: 5s, deadline: 5s}
+faults: [{name: stall, kind: NodeChaos, action: pause, at: 500s, duration: 200s}]
+seeds: 1
+END
+expect 0 '\| [0-9]{4} s \|$' -- squall run backlog.yaml --format markdown
 expect 0 -- squall report tiny
 expect 0 '<dl id="rows">' '<dt>writes</dt>' -- cat out/tiny/report/index.html
 expect 2 @conflicting-options -- squall run tiny.yaml -q --details
