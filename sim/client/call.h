@@ -35,12 +35,12 @@ struct call_attempt {
     uint32_t ordinal; /* on the wire, from 1 */
     sq_node node;
     int64_t sent_ns;
-    uint32_t permit;      /* of the circuit breaker, 0 = none */
-    uint32_t previous;    /* attempts of the call before it */
-    bool is_retry;        /* or a hedge: counts against the budget of retries */
-    bool is_held;         /* it has not left: there is no connection yet */
-    bool is_lost;         /* its connection is, or will not be: it is about to fail */
-    uint8_t fate;         /* enum call_fate; unless it is sent, it stays held */
+    uint32_t permit;   /* of the circuit breaker, 0 = none */
+    uint32_t previous; /* attempts of the call before it */
+    bool is_retry;     /* or a hedge: counts against the budget of retries */
+    bool is_held;      /* it has not left: there is no connection yet */
+    bool is_lost;      /* its connection is, or will not be: it is about to fail */
+    uint8_t fate;      /* enum call_fate; unless it is sent, it stays held */
     uint32_t close_count; /* with a Service: endpoints_close_count when its connection opened */
 };
 

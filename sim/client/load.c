@@ -57,7 +57,7 @@
 #define IDENTITY_BITS_MANY 20 /* of many loads, each can have fewer clients */
 #define USERS_MAX          1000000
 #define IDLE_NS            1000000 /* a virtual user waits so long if no contender is idle */
-#define CONFINED_IN_FLIGHT 8       /* operations, beyond which a confined load adds none */
+#define CONFINED_IN_FLIGHT 8 /* operations, beyond which a confined load adds none */
 
 enum {
     SOURCE_ALL = 0,   /* of an open load: what it does anyhow */
@@ -103,8 +103,8 @@ struct load {
     struct arrivals extra; /* above one: beside `arrivals` */
     struct rng extra_rng;
     sched_handle extra_event;
-    bool is_confined;      /* a fault limits its keys */
-    bool has_failed;       /* the operation that ended last */
+    bool is_confined; /* a fault limits its keys */
+    bool has_failed; /* the operation that ended last */
     struct vec sources;    /* struct source */
     uint32_t user_count;   /* closed loop: who act, before the factor */
     uint32_t active_count; /* and after it */

@@ -165,11 +165,11 @@ struct spec_disk {
     enum spec_directory directory;
     enum spec_failed_sync failed_sync;
     struct spec_journal journal;
-    bool writes_in_place;             /* an overwrite needs no free space, and can be torn */
-    int64_t data_age_ns;              /* older data are written back; 0 = never */
-    int64_t name_age_ns;              /* older directory changes are durable; 0 = never */
-    uint32_t sector_bytes;            /* 512 or 4096: unit of tearing */
-    const char *filesystem;           /* its name */
+    bool writes_in_place;   /* an overwrite needs no free space, and can be torn */
+    int64_t data_age_ns;    /* older data are written back; 0 = never */
+    int64_t name_age_ns;    /* older directory changes are durable; 0 = never */
+    uint32_t sector_bytes;  /* 512 or 4096: unit of tearing */
+    const char *filesystem; /* its name */
     const struct spec_disk *variants; /* run_spec.filesystem_count, which replace this disk */
 };
 
