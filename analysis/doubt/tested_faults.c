@@ -200,7 +200,8 @@ void observe_fault(struct testing *testing, struct part *part, const struct run_
             spec->faults[part->index].when.kind == SPEC_EVENT_IO ? "disk sites" : "steps";
         part->gap =
             arena_printf(testing->arena, "the fault '%s' may have %s left", part->name, places);
-        part->remedy = arena_printf(testing->arena, "run more seeds than there are %s, from seed 1", places);
+        part->remedy =
+            arena_printf(testing->arena, "run more seeds than there are %s, from seed 1", places);
     }
     if (part->state != PART_CLEARED || is_checked_after(testing, part, spec, spec->limit_ns)) {
         return;

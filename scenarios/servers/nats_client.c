@@ -13,7 +13,8 @@
 #define STREAM  "KV"
 #define DELETED "deleted" /* as in the key-value store of NATS, a delete is a message */
 
-enum { TIMEOUT_MS = 400, RECONNECT_MS = 100, GONE_AFTER_MS = 10000, TEXT_SIZE = 256, SERVERS_MAX = 64 };
+enum { TIMEOUT_MS = 400, RECONNECT_MS = 100, GONE_AFTER_MS = 10000 };
+enum { TEXT_SIZE = 256, SERVERS_MAX = 64 };
 
 static const char *setting(const char *name)
 {

@@ -52,14 +52,14 @@ static struct steady_stage steady_stage_of(const struct spec_load *load, int64_t
     int64_t from = first_level(load);
     int64_t at_ns = load->start_ns;
     int64_t peak = from;
-    int64_t usual = 0; /* the steady rate before the peak */
+    int64_t usual = 0; /* the steady rate before the first rise */
     for (uint32_t i = 0; i < load->stage_count && at_ns < limit_ns; i++) {
         const struct spec_stage *stage = &load->stages[i];
         const int64_t to = stage->target_per_1000s;
         at_ns += stage->duration_ns;
-        usual = to > peak && steady.count > 0 && !is_growing ? steady.highest : usual;
-        peak = max_i64(peak, to);
         const bool has_steady = steady.count > 0 && !is_growing;
+        usual = usual == 0 && has_steady && to > peak ? steady.highest : usual;
+        peak = max_i64(peak, to);
         const bool is_back =
             has_steady && (steady.highest <= usual || is_alike(steady.highest, usual));
         const bool is_cool_down = is_back && to < steady.highest && !is_alike(to, steady.highest);

@@ -79,6 +79,11 @@ bool program_value_is_delete(struct sq_env *env, const struct sq_step *step)
            spec_has_deletes(node_of(env)->world->spec);
 }
 
+bool program_value_is_within(const char *text)
+{
+    return value_is_within(text);
+}
+
 static void report(struct sq_env *env, const char *server, uint64_t key, struct sq_buffer bytes,
                    const struct value_reading *reading)
 {

@@ -18,6 +18,8 @@ bool program_value_as_text(struct sq_env *env, const struct sq_step *step, struc
 bool program_values_have_text(struct sq_env *env);
 /* True for a write that deletes its key. */
 bool program_value_is_delete(struct sq_env *env, const struct sq_step *step);
+/* True if the text holds a value with random letters. */
+bool program_value_is_within(const char *text);
 /* Checks the bytes that a read of the key has returned, and sets the number for the history.
  * False: they are foreign data without a number. */
 bool program_value_read(struct sq_env *env, uint64_t key, struct sq_buffer bytes, uint64_t *number);

@@ -10,7 +10,6 @@
 #include "sim/client/session.h"
 #include "sim/host/program/first_reply.h"
 #include "sim/host/program/program_load.h"
-#include "sim/client/values.h"
 #include "sim/host/program/program_values.h"
 #include "sim/host/traffic/reached.h"
 #include "sim/process/protocol/http.h"
@@ -259,7 +258,7 @@ static void return_value(struct slot *slot, uint64_t value)
 /* squall's own values have random letters, which can spell any short text. */
 static bool is_written_value(const struct slot *slot, const char *body)
 {
-    return slot->request.operation == SPEC_HTTP_READ && value_is_within(body);
+    return slot->request.operation == SPEC_HTTP_READ && program_value_is_within(body);
 }
 
 /* A server that is unavailable cannot know whether the key exists, whatever its error says. A step
