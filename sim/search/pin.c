@@ -165,8 +165,8 @@ const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena)
     return tree_edit_list(arena, items, count);
 }
 
-/* Without the mix, only the listed check leaves a leader down. It needs the fault models. */
-static const struct yaml_node *with_failover(const struct yaml_node *tree, struct arena *arena)
+const struct yaml_node *pin_check(const struct yaml_node *tree, const char *check,
+                                  struct arena *arena)
 {
     const struct yaml_node *checks = tree_edit_at(tree, "checks");
     const uint32_t count = checks != NULL ? checks->count : 0;
@@ -175,7 +175,7 @@ static const struct yaml_node *with_failover(const struct yaml_node *tree, struc
     for (uint32_t i = 0; i < count; i++) {
         items[i] = checks->items[i];
     }
-    items[count] = yaml_parse_own("{always: {invariant: " SPEC_FAILOVER_CHECK "}}", arena);
+    items[count] = yaml_parse_own(arena_printf(arena, "{always: {invariant: %s}}", check), arena);
     return tree_edit_put_node(arena, tree, "checks", tree_edit_list(arena, items, count + 1));
 }
 
@@ -211,9 +211,10 @@ const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_s
         tree = tree_edit_put_node(arena, tree, arena_strdup(arena, varied->path),
                                   yaml_scalar_new(arena, (struct spec_place){0}, value));
     }
+    /* Without the mix, only the listed check leaves a leader down. It needs the fault models. */
     if (tree != NULL && strcmp(check, SPEC_FAILOVER_CHECK) == 0) {
         return tree_edit_drop(
-            arena, spec_has_check(spec, check) ? tree : with_failover(tree, arena), "faultMix");
+            arena, spec_has_check(spec, check) ? tree : pin_check(tree, check, arena), "faultMix");
     }
     for (uint32_t i = 0; tree != NULL && groups != NULL && i < groups->count; i++) {
         tree = tree_edit_drop(arena, tree, arena_printf(arena, "system.groups[%u].faultModel", i));

@@ -23,5 +23,8 @@ const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena);
  * The run of that seed stays the same. */
 const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_spec *spec,
                                 uint64_t seed, const char *check, struct arena *arena);
+/* Adds an implied check to the list `checks`. */
+const struct yaml_node *pin_check(const struct yaml_node *tree, const char *check,
+                                  struct arena *arena);
 
 #endif

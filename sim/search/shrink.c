@@ -508,6 +508,17 @@ static void insist_on(struct shrink *shrink, void (*step)(struct shrink *shrink)
     trials->is_over |= was_over;
 }
 
+/* Beside a check for lost writes, a regression test compares the replicas only on request. */
+static void list_replica_check(struct shrink *shrink)
+{
+    const char *check = shrink->trials.check;
+    if (check_has(check, CHECK_OF_REPLICAS) && !spec_has_check(shrink->original, check) &&
+        tree_edit_at(shrink->tree, "checks") != NULL) {
+        const struct yaml_node *tree = pin_check(shrink->tree, check, &shrink->arena);
+        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
+    }
+}
+
 static void shrink_all(struct shrink *shrink, const struct shrink_options *options)
 {
     struct shrink_size last = {0};
@@ -552,6 +563,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     }
     shrink_pause_times(shrink);
     insist_on(shrink, shrink_leave_room);
+    insist_on(shrink, list_replica_check);
     shrink_aim_at_site(shrink);
 }
 
