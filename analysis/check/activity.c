@@ -97,8 +97,7 @@ static bool is_deposed(const struct activity *activity, sq_node node, sq_time ti
     const uint32_t index = activity->run->nodes[node].group;
     const struct spec_group *group = &activity->run->spec->groups[index];
     const sq_node latest = activity->leaders[index];
-    return node_set_has(&activity->leading, node) && node != latest &&
-           node_set_has(&activity->leading, latest) && spec_runs_programs(group) &&
+    return node_set_has(&activity->leading, node) && node != latest && spec_runs_programs(group) &&
            !has_leader_per_shard(activity, group, time);
 }
 
@@ -106,7 +105,7 @@ void activity_on_wrong_result(struct activity *activity, sq_time time)
 {
     for (sq_node node = 0; node < activity->run->node_count; node++) {
         if (is_deposed(activity, node, time)) {
-            probes_hit(activity->probes, "leader.several-at-failure", time);
+            probes_hit(activity->probes, "leader.deposed-at-failure", time);
         }
     }
 }
@@ -118,7 +117,8 @@ void activity_finish(struct activity *activity, sq_time end, struct run_result *
     for (sq_node node = 0; node < run->node_count; node++) {
         const uint32_t group = run->nodes[node].group;
         has_leaders |= activity->leaders[group] != SQ_NODE_NONE;
-        if (is_deposed(activity, node, end)) {
+        if (is_deposed(activity, node, end) &&
+            node_set_has(&activity->leading, activity->leaders[group])) {
             char name[RESULT_METRIC_SIZE];
             (void)snprintf(name, sizeof(name), PROBE_LEADERS_METRIC "%s",
                            run->spec->groups[group].name);

@@ -22,7 +22,7 @@ load:
 knownDefects:
   - {signature: "process.runs * nil pointer dereference in server.(*jetStream).monitorCluster", after: node.lost-power,
      library: nats-server ..2.9, reason: "JetStream shuts down while it starts, see docs/real-bugs.md"}
-  - {signature: no-lost-acked-write, after: leader.several-at-failure, library: nats-server ..2.15, reason: see nats-stale-read}
+  - {signature: no-lost-acked-write, after: leader.deposed-at-failure, library: nats-server ..2.15, reason: see nats-stale-read}
   - {signature: no-lost-acked-write, after: node.lost-power, consequences: missing-evidence,
      library: nats-server ..2.15, reason: see nats-power-loss and nats-lost-stream}
   - {signature: process.agrees, after: node.lost-power, consequences: missing-evidence,

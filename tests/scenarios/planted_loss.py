@@ -46,7 +46,7 @@ def finds_loss(lab, count='fail'):
 
 def test_stale_read(lab, search):
     """The entry for a deposed leader's reads accepts those, without the help of the other entries."""
-    known = [entry for entry in search['knownDefects'] if entry.get('after') == 'leader.several-at-failure']
+    known = [entry for entry in search['knownDefects'] if entry.get('after') == 'leader.deposed-at-failure']
     scenario = lab.load(f'{report.ROOT}/scenarios/servers/nats-stale-read.yaml')
     scenario.update(checks=[{'always': {'invariant': 'no-lost-acked-write'}}], knownDefects=known, thresholds={})
     scenario['faults'] = [{'name': 'isolated', 'kind': 'NetworkChaos', 'action': 'partition',

@@ -129,7 +129,7 @@ static void check_reachable(struct build *build, const struct yaml_node *node, c
         {"raft.leader-changed", false, "leader.changed", "write 'leader.changed'"},
         {"log.truncated", false, NULL, "give it a pattern in the option 'probes'"},
         {"leader.several-at-end", true, NULL, "it needs 'model: process'"},
-        {"leader.several-at-failure", true, NULL, "it needs 'model: process'"},
+        {"leader.deposed-at-failure", true, NULL, "it needs 'model: process'"},
         {"process.healed-exit", true, NULL, "it needs 'model: process'"},
         {"process.completed", true, NULL, "it needs 'model: process'"},
         {"process.healthy", true, NULL, "it needs 'model: process'"},
