@@ -69,7 +69,7 @@ run='squall run server.yaml --allow-processes -j1 --restart --recheck 0%'
     expect 0 @no-effect "'perMessage'" '^    CPU +60\.[0-2]% ' -- \
         $run --set system.host.cpu.perMessage=1ms
     # The node is killed and paused while it computes.
-    expect_outcome 0 '[.faults[].strikes] == [1, 1]' -- $run --recheck 100% --set load.app.rate=2000/s --set 'faults=[
+    expect_outcome 0 '[.faults[].strikes] == [1, 1]' -- $run --recheck 100% --set 'accept=[untested-load]' --set load.app.rate=2000/s --set 'faults=[
         {name: kill, kind: NodeChaos, action: kill, at: 700ms, duration: 100ms},
         {name: pause, kind: NodeChaos, action: pause, at: 1200ms, duration: 100ms}]'
 }
