@@ -79,6 +79,10 @@ knownDefects:
     after: etcd.defragment
     library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]
     reason: etcd issue 20271, see docs/real-bugs.md
+  - signature: "process.runs * cannot commit tx (tx closed)"
+    after: etcd.defragment
+    library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]
+    reason: etcd issue 20271, see docs/real-bugs.md
   - signature: "process.runs * assertion failed: tx closed"
     after: snapshot.started
     library: etcd ..3.4.45
