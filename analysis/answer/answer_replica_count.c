@@ -56,8 +56,10 @@ static void say_unchecked_loss(struct answering *answering)
     const struct asked *asked = answering->asked;
     bool *is_unchecked = arena_alloc_array(answering->arena, asked->cell_count, sizeof(bool));
     uint32_t count = 0;
+    uint32_t count_with_episodes = 0;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const struct run_spec *spec = asked->cells[i].spec;
+        count_with_episodes += asked_has_episodes(spec);
         for (uint32_t k = 0; k < spec->load_count && asked_has_episodes(spec); k++) {
             is_unchecked[i] |=
                 !spec->fleet.episodes.measures_loss && spec_load_writes_registers(&spec->loads[k]);
@@ -67,7 +69,7 @@ static void say_unchecked_loss(struct answering *answering)
     if (count > 0) {
         answer_say(answering,
                    "%sthe episodes did not check for lost writes. To do so, add the check '%s'",
-                   count < asked->cell_count ? answer_with_all(answering, is_unchecked) : "",
+                   count < count_with_episodes ? answer_with_all(answering, is_unchecked) : "",
                    SPEC_LOST_WRITES_CHECK);
     }
 }

@@ -26,6 +26,7 @@ struct rates {
     struct vec items; /* struct rate */
     struct arena *arena;
     uint32_t cell;
+    bool has_episodes; /* in some cell; they simulate a machine's failure as a power loss */
 };
 
 static const struct {
@@ -76,10 +77,9 @@ static void add_fleet(struct rates *rates, const struct spec_fleet *fleet)
                                                 ? fleet->each[i]
                                                 : (struct spec_machine){fleet->life, fleet->repair};
         add(rates,
-            fleet->is_replaced ? "a machine failure takes a pod away on average after"
-            : fleet->estimator == SPEC_ESTIMATOR_DECOMPOSE
-                ? "a machine loses power on average after"
-                : "a machine fails on average after",
+            fleet->is_replaced    ? "a machine failure takes a pod away on average after"
+            : rates->has_episodes ? "a machine loses power on average after"
+                                  : "a machine fails on average after",
             DURATION, (double)dist_mean(&machine.life) / 1e9, dist_mean(&machine.repair));
     }
     for (enum spec_failure failure = SPEC_FAILURE_PAUSE; failure < SPEC_FAILURE_COUNT; failure++) {
@@ -190,6 +190,9 @@ const char *failure_rates_text(const struct asked *asked, struct arena *arena)
 {
     struct rates rates = {.arena = arena};
     vec_init(&rates.items, sizeof(struct rate), UINT32_MAX);
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        rates.has_episodes |= asked_has_episodes(asked->cells[i].spec);
+    }
     for (; rates.cell < asked->cell_count; rates.cell++) {
         if (asked->cells[rates.cell].spec->fleet.is_asked) {
             add_fleet(&rates, &asked->cells[rates.cell].spec->fleet);
@@ -209,11 +212,7 @@ const char *failure_rates_text(const struct asked *asked, struct arena *arena)
     add_omissions(asked, &text);
     const char *ideal = failure_rates_ideal(asked, arena);
     if (ideal != NULL) {
-        bool has_episodes = false;
-        for (uint32_t i = 0; i < asked->cell_count; i++) {
-            has_episodes |= asked_has_episodes(asked->cells[i].spec);
-        }
-        text_printf(&text, "; %s%s", has_episodes ? "where no code runs, " : "", ideal);
+        text_printf(&text, "; %s%s", rates.has_episodes ? "where no code runs, " : "", ideal);
     }
     text_add(&text, ".");
     vec_release(&rates.items);
