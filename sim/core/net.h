@@ -231,6 +231,10 @@ struct tcp;
 
 /* The shared connection of a link; NULL: the link carries datagrams. */
 struct tcp *net_tcp(struct net *net, struct net_way way);
+/* The same without making the link; NULL also if this run has not used it. */
+struct tcp *net_tcp_used(const struct net *net, endpoint from, endpoint to);
+/* The nodes and the loads; 0 between runs. */
+uint32_t net_endpoint_count(const struct net *net);
 /* net_send over a private connection. */
 void net_send_over(struct net *net, struct tcp *tcp, struct packet *packet);
 struct world *net_world(const struct net *net);
