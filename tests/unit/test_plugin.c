@@ -111,7 +111,7 @@ TEST(plugin, with_a_name_that_is_no_name_is_refused)
 TEST(plugin, version_16_has_tables_of_these_sizes)
 {
     static const size_t pointer = sizeof(void *);
-    CHECK_EQUAL(SQ_ABI_VERSION, 20);
+    CHECK_EQUAL(SQ_ABI_VERSION, 21);
     CHECK_EQUAL(SQ_SEE_COUNT, 24);
     CHECK_EQUAL(sizeof(struct sq_clock_ops), 7 * pointer);
     CHECK_EQUAL(sizeof(struct sq_net_ops), pointer);
