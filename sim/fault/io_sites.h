@@ -24,8 +24,8 @@ struct io_sites {
     struct io_call *previous; /* by node */
     uint32_t wrapped;         /* not 0: the number of sites at `wrapAt` */
     bool has_late_site;
-    uint64_t chosen;          /* the site of this run's fault; 0: it has not come */
-    const char *place;        /* of it: "after n1 begins to fsync 'log' (previous call: ...)" */
+    uint64_t chosen;   /* the site of this run's fault; 0: it has not come */
+    const char *place; /* of it: "after n1 begins to fsync 'log' (previous call: ...)" */
 };
 
 /* Takes each call while the fault waits. True: the fault is due at this call. Only the calls that

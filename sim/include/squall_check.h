@@ -124,7 +124,7 @@ struct sq_life_event {
     enum sq_life what;
     bool is_isolated; /* at a crash, power loss or wipe: it never exchanged a message with a node */
     bool is_spontaneous; /* at a crash or exit: the process ended by itself. Since version 21. */
-    bool is_closing;     /* the faults and loads have ended for good. Since version 21. */
+    bool is_closing;     /* the faults and loads have ended. Since version 21. */
 };
 
 /* A fault as it really happened. Called at its start (end == INT64_MAX) and again at its end. */

@@ -508,7 +508,7 @@ static void insist_on(struct shrink *shrink, void (*step)(struct shrink *shrink)
     trials->is_over |= was_over;
 }
 
-/* Beside a check for lost writes, a regression test compares the replicas only on request. */
+/* A regression test with a check for lost writes compares the replicas only on request. */
 static void list_replica_check(struct shrink *shrink)
 {
     const char *check = shrink->trials.check;
