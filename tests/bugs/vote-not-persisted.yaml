@@ -15,5 +15,6 @@ checks:
   - always: {invariant: raft.vote-once}
 knownDefects:
   - {check: raft.stays-available, library: "libraft 0.15.0", reason: "follows from the false acknowledgement (defects/false-acknowledgement)"}
+accept: [untested-load: steady]  # the commit stall of libraft 0.15 stops the requests, but not the elections
 expect: {violated: [raft.vote-once, "crash:SIGSEGV"]}
 seeds: 1..50
