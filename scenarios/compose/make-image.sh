@@ -29,6 +29,11 @@ add_program() {
     for library in $(ldd "$path" 2>/dev/null | grep -o '/[^ ]*' || true); do
         mkdir -p "$root${library%/*}"
         cp -L "$library" "$root$library"
+        case $library in
+        /lib* | /usr/lib*) ;;
+        # The image has no ld.so.cache, so the dynamic linker searches only its default directories.
+        *) mkdir -p "$root/usr/lib" && ln -sf "$library" "$root/usr/lib/" ;;
+        esac
     done
     if [ "${path##*/}" = busybox ]; then
         mkdir -p "$root/bin"
