@@ -14,6 +14,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = (ROOT / 'build/libraries').resolve()
 REGISTRIES = ('debian', 'npm', 'conda')
+NODE_VERSION_MIN = 26
 # These dependencies serve installation scripts and optional features. An image has them only if it names them.
 NEEDLESS = re.compile(r'adduser|ca-certificates|c?debconf.*|dpkg|fonts-.*|init-system-helpers|libjs-.*|libllvm.*|'
                       r'locales.*|logrotate|lsb-base|perl|postgresql(-client)?-common|procps|socat|ssl-cert|'
@@ -102,15 +103,19 @@ def add_debian(root, packages):
 
 def add_npm(root, packages):
     """Also adds the host's Node.js, for which npm has chosen the packages."""
+    if int(obtain('node', '--print', 'parseInt(process.versions.node)')) < NODE_VERSION_MIN:
+        raise Unavailable(f'Node.js is older than {NODE_VERSION_MIN}')
     obtain('npm', 'install', '--prefix', root, '--no-save', '--no-audit', '--no-fund', '--ignore-scripts',
            '--omit=optional', *packages)
     node = shutil.which('node')
     shutil.copy(node, root / 'usr/bin')
     libraries = re.findall(r'=> /(\S+)', obtain('ldd', node))
     for library in libraries:
-        if not os.path.lexists(root / library):
-            (root / library).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(f'/{library}', root / library)
+        # The tree has no ld.so.cache, so the dynamic linker searches only its default directories.
+        copy = root / (library if library.startswith(('lib', 'usr/lib')) else f'usr/lib/{os.path.basename(library)}')
+        if not os.path.lexists(copy):
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(f'/{library}', copy)
     if any('libnode' in library for library in libraries):  # Debian's build loads built-in modules from files
         shutil.copytree('/usr/share/nodejs', root / 'usr/share/nodejs', symlinks=True, dirs_exist_ok=True)
     return dict(package.rsplit('@', 1) for package in packages)

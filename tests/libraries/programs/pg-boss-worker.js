@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 // The app queues an export every 5 s, and shows the backlog. A worker takes the exports from PostgreSQL.
 const http = require('http');
-const PgBoss = require('pg-boss');
+const {PgBoss} = require('pg-boss');
 
 const log = error => console.log(error.message);
 
@@ -12,8 +12,8 @@ async function main() {
     await boss.createQueue('exports');
     setInterval(() => boss.send('exports', {until: new Date()}).catch(log), 5000);
     http.createServer((request, reply) => {
-      boss.getQueueSize('exports').then(waiting => reply.end(JSON.stringify({waiting})),
-                                        () => reply.writeHead(503).end());
+      boss.getQueue('exports').then(queue => reply.end(JSON.stringify({waiting: queue.queuedCount})),
+                                    () => reply.writeHead(503).end());
     }).listen(8000);
   } else {
     await boss.work('exports', async ([job]) => console.log('work done', job.id));

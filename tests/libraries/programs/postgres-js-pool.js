@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 // Requests and a job share a pool. postgres.js prepares each statement under a name that is random for each connection.
 const http = require('http');
-const sql = require('postgres')('postgres://postgres@db/postgres');
+const sql = require('postgres').default('postgres://postgres@db/postgres');
 
 async function expireCarts() {
   try {

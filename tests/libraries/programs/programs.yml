@@ -91,14 +91,14 @@ pika-consumer.py:
   defect: it reconnects and sends heartbeats, but does not consume again
 
 bullmq-worker.js:
-  npm: [bullmq@5.58.0, ioredis@5.7.0]
+  npm: [bullmq@6.9.14, ioredis@6.2.0]
   library: bullmq
   server: redis
   hop: worker -> db
   defect: an error pauses the worker, and nothing resumes it
 
 postgres-js-pool.js:
-  npm: [postgres@3.4.7]
+  npm: [postgres@4.4.0]
   library: postgres
   server: postgres
   roles: [app]
@@ -106,7 +106,7 @@ postgres-js-pool.js:
   defect: the job is not scheduled again after an error
 
 ioredis-large.js:
-  npm: [ioredis@6.0.0]
+  npm: [ioredis@6.2.0]
   library: ioredis
   server: redis
   roles: [app]
@@ -114,7 +114,7 @@ ioredis-large.js:
   defect: it stops reconnecting, so clients get 503
 
 mongodb-poller.js:
-  npm: [mongodb@6.20.0]
+  npm: [mongodb@8.0.0]
   library: mongodb
   server: mongodb
   hop: worker -> db
@@ -144,21 +144,21 @@ redis-rb-queues.rb:
   defect: one of six consumers dies
 
 pg-boss-worker.js:
-  npm: [pg-boss@10.3.2]
+  npm: [pg-boss@12.45.0]
   library: pg-boss
   server: postgres
   hop: worker -> db
   defect: an error removes the job handler, while maintenance goes on
 
 node-redis-stream.js:
-  npm: [redis@5.12.5]
+  npm: [redis@6.4.0]
   library: redis
   server: redis
   hop: worker -> db
   defect: it keeps reading its pending entries, and takes no new ones
 
 axios-webhooks.js:
-  npm: [axios@1.12.2, async-sema@3.1.1]
+  npm: [axios@1.23.0, async-sema@3.1.1]
   library: axios
   roles: [partner, app]
   hop: app -> partner
