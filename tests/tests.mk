@@ -108,7 +108,7 @@ build-debug:
 	$(Q)$(MAKE) --no-print-directory MODE=debug CFLAGS=-g1 all build/debug/unit build/debug/fuzz build/debug/compose-print
 
 build-clang:
-	$(Q)$(MAKE) --no-print-directory CC=clang BUILD=build/clang CFLAGS=-g0 OPTIMISE_OUTSIDE_ENGINE=-O0 all
+	$(Q)$(MAKE) --no-print-directory CC=$(CLANG) BUILD=build/clang CFLAGS=-g0 OPTIMISE_OUTSIDE_ENGINE=-O0 all
 
 build-plain:
 	$(Q)$(MAKE) --no-print-directory MODE=plain all
@@ -148,22 +148,24 @@ snapshots: deps-check $(if $(PROCESS_OMITTED),,servers) ## regenerate the tests'
 	$(Q)$(MAKE) --no-print-directory docs
 	$(Q)SQUALL_UPDATE_SNAPSHOTS=1 tests/run $(RUN) $(or $(T),unit cli docs import)
 
-check-fresh: ## make demo and make check on the last commit in a minimal Debian root (RELEASE=12 or 13); needs root
+check-fresh: ## make demo and make check on the last commit in a minimal Debian root (RELEASE=12, 13 or 14); needs root
 	$(Q).ci/deps.sh debootstrap
 	$(Q)tests/platform/fresh_root.sh $(RELEASE)
 
 check-guests: deps-extra servers-all ## replay failures of real servers on other kernels and CPUs, under QEMU
 	$(RUN_TESTS) soak/guests
 
+# Debian's cross compiler is older than GCC 16, so Clang compiles. It takes the linker and libgcc from that package.
+PACKAGES_CROSS := $(CLANG) gcc-aarch64-linux-gnu libc6-dev-arm64-cross
 check-arm64: ## cross-build for arm64 and test under qemu-user
-	$(Q).ci/deps.sh $(PACKAGES) gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user $(filter-out lib%,$(PACKAGES_CHECK))
+	$(Q).ci/deps.sh $(PACKAGES) $(PACKAGES_CROSS) qemu-user $(filter-out lib%,$(PACKAGES_CHECK))
 	$(Q).ci/sysroot.sh $(BUILD)/arm64/sysroot arm64 $(filter %-dev,$(PACKAGES))
 	$(Q)tests/platform/arm64.sh $(BUILD)/arm64
 
 PACKAGES_GUEST := base-files base-passwd bash dash coreutils diffutils findutils grep sed mawk tar gzip util-linux procps libc-bin iproute2 \
   busybox-static jq sqlite3 python3 python3-psycopg2 gcc gdb golang-go rustc tzdata redis-tools etcd-server etcd-client postgresql
 check-arm64-programs: ## test real programs in an emulated arm64 machine (P=PART...)
-	$(Q).ci/deps.sh $(PACKAGES) gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm e2fsprogs git python3
+	$(Q).ci/deps.sh $(PACKAGES) $(PACKAGES_CROSS) qemu-system-arm e2fsprogs git python3
 	$(Q).ci/sysroot.sh $(BUILD)/arm64/sysroot arm64 $(filter %-dev,$(PACKAGES))
 	$(Q).ci/sysroot.sh --whole $(BUILD)/arm64/root arm64 $(PACKAGES_GUEST) $(filter %-dev,$(PACKAGES))
 	$(Q)tests/platform/arm64_programs.sh $(BUILD)/arm64 $(P)

@@ -11,7 +11,6 @@
 #include "sim/spec/run.h"
 #include "squall_check.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 #include "sim/base/vec.h"
 #include "sim/spec/judging.h"
 
-#include <stdbool.h>
-
 /* True if the check's duplicates have a signature of their own, such as `queue duplicate`. */
 bool signature_names_duplicates(const char *check);
 /* For a violation that one of squall's checks reports. `anomaly` may be NULL or "". */

@@ -7,7 +7,6 @@
 #include "sim/base/err.h"
 
 #include <sqlite3.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define STATEMENT_STEPS_MAX 20000000 /* steps of SQLite's virtual machine */

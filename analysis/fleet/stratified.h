@@ -13,7 +13,6 @@
 
 #include "analysis/statistics/statistics.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The largest fraction of its capital that a martingale bets on one sample. */

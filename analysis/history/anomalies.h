@@ -11,7 +11,6 @@
 #include "analysis/history/finding.h"
 #include "analysis/history/op_history.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Consistency models, weakest first. Repeatable read and snapshot isolation are incomparable. */

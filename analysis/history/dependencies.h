@@ -10,7 +10,6 @@
 #include "analysis/history/versions.h"
 #include "sim/base/arena.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Kinds of edges, as bits. */

@@ -14,7 +14,6 @@
 #include "sim/base/text.h"
 #include "sim/base/vec.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -31,7 +31,6 @@
 #include "analysis/history/op_history.h"
 #include "sim/base/err.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define JEPSEN_MODEL_MAP(X)                                                                        \

@@ -16,7 +16,6 @@
 #include "sim/base/vec.h"
 #include "squall_check.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define OP_HISTORY_NIL     INT64_MIN

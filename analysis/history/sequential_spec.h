@@ -50,7 +50,7 @@ void sequential_spec_release(struct sequential_spec *machine);
 
 /* Applies a step (index in the op_history) if it is possible and, with `is_answered`, gives the
  * recorded response. Otherwise returns false and changes nothing. */
-bool sequential_spec_do(struct sequential_spec *machine, uint32_t step, bool is_answered);
+bool sequential_spec_do(struct sequential_spec *machine, uint32_t index, bool is_answered);
 /* Undoes all but the first `count` changes. */
 void sequential_spec_undo(struct sequential_spec *machine, uint32_t count);
 /* Returns the key of the index-th change, and sets `value` to its previous value. */

@@ -9,7 +9,6 @@
 #include "sim/base/vec.h"
 #include "squall_check.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SPREAD_NONE UINT32_MAX

@@ -23,7 +23,6 @@
 #include "analysis/history/finding.h"
 #include "analysis/history/op_history.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct transactions_options {

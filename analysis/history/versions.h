@@ -10,7 +10,6 @@
 #include "sim/base/arena.h"
 #include "sim/base/text.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* No version, no operation, no step. */

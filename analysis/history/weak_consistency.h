@@ -33,8 +33,6 @@
 #include "analysis/history/finding.h"
 #include "analysis/history/op_history.h"
 
-#include <stdbool.h>
-
 #define WEAK_CONSISTENCY_MAP(X)                                                                    \
     X(CAUSAL, "causal", "WriteCORead")                                                             \
     X(CAUSAL_CONVERGENCE, "causal-convergence", "CyclicCF")                                        \

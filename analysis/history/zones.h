@@ -8,7 +8,6 @@
 
 #include "sim/base/text.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define ZONES_PENDING UINT64_MAX

@@ -18,7 +18,6 @@
 #include "sim/base/vec.h"
 #include "sim/spec/run.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct cut_off {

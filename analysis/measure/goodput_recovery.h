@@ -28,7 +28,6 @@
 #include "analysis/recovery/recovery_review.h"
 #include "sim/base/text.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A metric of the runs whose last fault ended, at a random time, too late for the whole `within`.

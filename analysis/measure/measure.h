@@ -17,7 +17,6 @@
 #include "sim/spec/run.h"
 #include "squall_check.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct freshness;

@@ -23,7 +23,6 @@
 #include "sim/base/arena.h"
 #include "sim/spec/status.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define OUTCOME_WHOLE        UINT32_MAX     /* `cell` of a claim that is about the whole campaign */

@@ -4,7 +4,6 @@
 #ifndef SQUALL_ANALYSIS_REACH_H
 #define SQUALL_ANALYSIS_REACH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct reach_probe {

@@ -5,7 +5,6 @@
 #ifndef SQUALL_ANALYSIS_OUTCOME_SOFTWARE_H
 #define SQUALL_ANALYSIS_OUTCOME_SOFTWARE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Unknown texts are "". */

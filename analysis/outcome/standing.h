@@ -17,8 +17,6 @@
 
 #include "sim/base/arena.h"
 
-#include <stdbool.h>
-
 enum standing_kind { STANDING_HOLDS, STANDING_EXPECTED, STANDING_WITHDRAWN };
 
 struct standing {

@@ -5,7 +5,6 @@
 #ifndef SQUALL_ANALYSIS_TESTED_H
 #define SQUALL_ANALYSIS_TESTED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TESTED_LINES_MAX 16

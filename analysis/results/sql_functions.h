@@ -8,7 +8,6 @@
 #define SQUALL_ANALYSIS_SQL_FUNCTIONS_H
 
 #include <sqlite3.h>
-#include <stdbool.h>
 
 /* If it fails, the connection has the error. */
 bool sql_functions_add(sqlite3 *db);

@@ -18,7 +18,7 @@ static void fill_counts(struct store_value row[COUNTS], const struct traffic_cou
         counts->abandoned,       counts->in_flight,          counts->in_flight_max,
         counts->latency_ns_mean, counts->latency_ns_p50,     counts->latency_ns_p99,
     };
-    _Static_assert(sizeof(values) == sizeof(*counts), "every figure has a column");
+    static_assert(sizeof(values) == sizeof(*counts), "every figure has a column");
     for (uint32_t i = 0; i < ARRAY_COUNT(values); i++) {
         row[i] = as_optional(values[i]);
     }

@@ -145,7 +145,7 @@ static void answer(const struct flipping *flipping, struct permutation_test_answ
         const double chance = (double)ranked->together / flipping->choice_count;
         together = is_any ? fmax(together, chance) : 1;
         answers[ranked->quantity] = (struct permutation_test_answer){
-            .score = (double)flipping->ranked[i].score,
+            .score = flipping->ranked[i].score,
             .alone = is_any ? (double)ranked->alone / flipping->choice_count : 1,
             .together = together,
         };

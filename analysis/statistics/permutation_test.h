@@ -12,7 +12,6 @@
 #ifndef SQUALL_ANALYSIS_PERMUTATION_TEST_H
 #define SQUALL_ANALYSIS_PERMUTATION_TEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PERMUTATION_TEST_ALL       11   /* up to this many items, all sign assignments are tried */

@@ -9,7 +9,6 @@
 #include "sim/base/text.h"
 #include "sim/base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define STORY_OPEN        INT64_MAX

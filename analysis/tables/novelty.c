@@ -46,7 +46,7 @@ static uint32_t count_unique_runs(const struct tabling *tabling, const struct ve
                     0);
         }
     }
-    const uint32_t count = (uint32_t)runs.count;
+    const uint32_t count = runs.count;
     map_release(&runs);
     return count;
 }

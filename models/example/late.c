@@ -2,7 +2,7 @@
  *
  * Example of a custom checker: no successful response takes longer than the scenario allows.
  *
- *     cc -std=c17 -O2 -fPIC -shared -Isim/include -o late.so models/example/late.c
+ *     cc -std=c23 -O2 -fPIC -shared -Isim/include -o late.so models/example/late.c
  *
  *     checks:
  *       - always: {plugin: ./late.so, options: 250}    # milliseconds */

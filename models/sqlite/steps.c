@@ -4,7 +4,6 @@
  * call follows it. */
 #include "steps.h"
 
-#include <assert.h>
 #include <sqlite3.h>
 
 #include "../shared/request.h"
@@ -81,7 +80,7 @@ struct steps {
     size_t capacity;
 };
 
-_Static_assert(sizeof(struct sq_kv_reply) == sizeof(uint64_t), "a reply is the first word");
+static_assert(sizeof(struct sq_kv_reply) == sizeof(uint64_t), "a reply is the first word");
 
 struct steps *steps_new(struct sq_env *env, struct sqlite3 *db)
 {

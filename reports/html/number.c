@@ -6,7 +6,6 @@
 #include "sim/base/text.h"
 
 #include <math.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

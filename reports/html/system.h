@@ -10,8 +10,6 @@
 #include "sim/base/text.h"
 #include "sim/base/vec.h"
 
-#include <stdbool.h>
-
 #define SYSTEM_ACTORS_MAX 256
 #define SYSTEM_ARROWS_MAX 1024
 #define SYSTEM_FAULTS_MAX 8 /* named at one actor; the others are counted */

@@ -52,8 +52,8 @@ static void find_program(char path[PATH_MAX])
 }
 
 /* In the child: never returns. */
-static _Noreturn void become_gnuplot(const char *folder, char *const *arguments, int output,
-                                     int reason)
+[[noreturn]] static void become_gnuplot(const char *folder, char *const *arguments, int output,
+                                        int reason)
 {
     int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
     bool is_ready = null >= 0 && dup2(null, STDIN_FILENO) >= 0 &&

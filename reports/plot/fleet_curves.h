@@ -63,7 +63,7 @@ bool curve_asks_code(const struct fleet_point *point);
 /* Number of events needed for a confidence interval of 10%; NaN if it cannot be estimated. */
 double curve_price(const struct fleet_point *point);
 /* True if the line was measured in episodes of the real code. */
-bool curve_is_measured(const struct curve *curve);
+bool curve_is_measured(const struct curve *line);
 /* Extends the range to include the value, if it is a positive number. */
 void curve_widen(double *low, double *high, double value);
 

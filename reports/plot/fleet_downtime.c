@@ -441,8 +441,8 @@ static void add_closely(const struct curves *curves, struct figure *figure,
                 "* %.9g) with vectors nohead linestyle %u dashtype 1 linewidth 2 notitle, \\\n'' "
                 "using ($14 == %d ? $1 : NaN):($5 * %.9g) with points linestyle %u pointtype %d "
                 "pointsize 0.3 notitle",
-                closely->line + 1, (int)ESTIMATE_DECOMPOSE, 1 / units[unit].s, 1 / units[unit].s,
-                closely->line + 1, (int)ESTIMATE_DECOMPOSE, 1 / units[unit].s, closely->line + 1,
+                closely->line + 1, ESTIMATE_DECOMPOSE, 1 / units[unit].s, 1 / units[unit].s,
+                closely->line + 1, ESTIMATE_DECOMPOSE, 1 / units[unit].s, closely->line + 1,
                 curve_shapes[ESTIMATE_DECOMPOSE].filled);
     text_add(script, "\nunset multiplot\n");
 }

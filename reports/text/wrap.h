@@ -5,7 +5,6 @@
 #ifndef SQUALL_REPORTS_TEXT_WRAP_H
 #define SQUALL_REPORTS_TEXT_WRAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

@@ -4,7 +4,6 @@
 #ifndef SQUALL_BASE_ARCHITECTURE_H
 #define SQUALL_BASE_ARCHITECTURE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct architecture {

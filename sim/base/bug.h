@@ -4,10 +4,8 @@
 #ifndef SQUALL_BASE_BUG_H
 #define SQUALL_BASE_BUG_H
 
-#include <stdbool.h>
-
 /* Ends the process as machine_refused does, with exit status 5. The text says what failed. */
-_Noreturn void bug_report(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void bug_report(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* For assert_context.on_refusal: true if bug_report has called it. */
 bool bug_is_reported(void);
 

@@ -93,7 +93,7 @@ static bool is_in_system_store(const char *path)
 /* Decodes the text up to the next dash. The label of a block's end is followed by no such text. */
 static bool read_pem(const char *text, const char *end, struct certificate *certificate)
 {
-    static _Thread_local uint8_t der[BASE64_DECODE_LENGTH(CERTIFICATE_FILE_BYTES)];
+    static thread_local uint8_t der[BASE64_DECODE_LENGTH(CERTIFICATE_FILE_BYTES)];
     const char *dash = memchr(text, '-', (size_t)(end - text));
     struct base64_decode_ctx decoder;
     size_t size = sizeof(der);
@@ -138,7 +138,7 @@ static bool may_have_certificates(const char *path, const struct stat *status)
 
 struct certificate_chain certificate_read_file(const char *path, const char *name)
 {
-    static _Thread_local char data[CERTIFICATE_FILE_BYTES];
+    static thread_local char data[CERTIFICATE_FILE_BYTES];
     struct stat status;
     const bool may_be_one = stat(name, &status) == 0 && may_have_certificates(path, &status);
     FILE *file = may_be_one ? fopen(name, "re") : NULL;

@@ -10,7 +10,6 @@
 #ifndef SQUALL_BASE_CERTIFICATE_H
 #define SQUALL_BASE_CERTIFICATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,6 @@
 #ifndef SQUALL_BASE_CPU_PIN_H
 #define SQUALL_BASE_CPU_PIN_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Lets a worker choose again. If it `repeats` a run, all runs of the order use one CPU. */

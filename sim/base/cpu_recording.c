@@ -23,7 +23,7 @@
 #define CHECKSUM_SIZE 8
 #define SEGMENT_HEAD  offsetof(struct cpu_segment, bytes)
 
-_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "numbers are stored as in memory");
+static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "numbers are stored as in memory");
 
 struct recording {
     uint64_t measurements;

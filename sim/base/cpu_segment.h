@@ -10,7 +10,6 @@
 #ifndef SQUALL_BASE_CPU_SEGMENT_H
 #define SQUALL_BASE_CPU_SEGMENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CPU_QUANTUM_NS    50000

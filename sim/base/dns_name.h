@@ -4,7 +4,6 @@
 #ifndef SQUALL_BASE_DNS_NAME_H
 #define SQUALL_BASE_DNS_NAME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define DNS_NAME_MAX 253 /* characters, without a final dot */

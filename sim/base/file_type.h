@@ -4,8 +4,6 @@
 #ifndef SQUALL_BASE_FILE_TYPE_H
 #define SQUALL_BASE_FILE_TYPE_H
 
-#include <stdbool.h>
-
 enum file_type {
     FILE_TYPE_OTHER,    /* also a missing or unreadable file */
     FILE_TYPE_DATABASE, /* SQLite, such as a results file */

@@ -5,7 +5,6 @@
 #ifndef SQUALL_BASE_GUARD_H
 #define SQUALL_BASE_GUARD_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 struct guard {

@@ -6,7 +6,6 @@
 #ifndef SQUALL_BASE_JSON_H
 #define SQUALL_BASE_JSON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef SQUALL_BASE_NODE_SET_H
 #define SQUALL_BASE_NODE_SET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define NODE_SET_MAX   16384 /* maximum number of nodes in a simulation */

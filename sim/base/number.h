@@ -5,7 +5,6 @@
 #ifndef SQUALL_BASE_NUMBER_H
 #define SQUALL_BASE_NUMBER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

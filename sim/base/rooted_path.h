@@ -6,7 +6,6 @@
 #define SQUALL_BASE_ROOTED_PATH_H
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 #include <sys/stat.h>

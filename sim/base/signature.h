@@ -21,7 +21,6 @@
 
 #include "sim/base/signature_phrases.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SIGNATURE_SIZE 320

@@ -4,6 +4,7 @@
 #ifndef SQUALL_BASE_TIME_H
 #define SQUALL_BASE_TIME_H
 
+#include <stdckdint.h>
 #include <stdint.h>
 
 /* Virtual time 0 is 2026-01-01T00:00:00Z, unless time.date moves it (spec_date_ns). */
@@ -13,7 +14,7 @@
 static inline int64_t time_add(int64_t left, int64_t right)
 {
     int64_t sum;
-    if (__builtin_add_overflow(left, right, &sum)) {
+    if (ckd_add(&sum, left, right)) {
         return right > 0 ? INT64_MAX : INT64_MIN;
     }
     return sum;
@@ -24,7 +25,7 @@ static inline int64_t time_add(int64_t left, int64_t right)
 static inline int64_t time_scale(uint64_t count, int64_t factor, int64_t divisor)
 {
     uint64_t product;
-    if (__builtin_mul_overflow(count, (uint64_t)factor, &product)) {
+    if (ckd_mul(&product, count, (uint64_t)factor)) {
         return (int64_t)((__int128)count * factor / divisor);
     }
     return (int64_t)(product / (uint64_t)divisor);

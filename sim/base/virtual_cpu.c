@@ -46,8 +46,8 @@ static bool has_feature(const struct feature *feature)
 
 uint64_t virtual_cpu_host(void)
 {
-    static _Thread_local uint64_t features;
-    static _Thread_local bool is_known;
+    static thread_local uint64_t features;
+    static thread_local bool is_known;
     for (uint32_t i = 0; !is_known && i < ARRAY_COUNT(known); i++) {
         features |= has_feature(&known[i]) ? UINT64_C(1) << i : 0;
     }
@@ -83,7 +83,7 @@ static const char *level_of(uint64_t features)
     }
     return has_crypto ? "x86-64-v3" : "x86-64-v3 without AES-NI";
 }
-#elif defined(__aarch64__)
+#elifdef __aarch64__
 #include <sys/auxv.h>
 
 /* The bit of the row `aes` stands for all of these. arm64 has no other features. */
@@ -123,7 +123,7 @@ static const char *level_of(uint64_t features)
 }
 #endif
 
-static _Thread_local uint64_t adopted;
+static thread_local uint64_t adopted;
 
 uint64_t virtual_cpu_current(void)
 {

@@ -5,7 +5,6 @@
 #ifndef SQUALL_BASE_VIRTUAL_CPU_H
 #define SQUALL_BASE_VIRTUAL_CPU_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A set without this bit describes a real CPU. */

@@ -11,6 +11,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -114,10 +115,10 @@ int64_t cache_space(const struct cache *cache)
     }
     int64_t bytes = 0;
     bool is_known = fstatvfs(dirfd(directory), &system) == 0 && system.f_blocks > 0 &&
-                    !__builtin_mul_overflow(system.f_bavail, system.f_frsize, &bytes);
+                    !ckd_mul(&bytes, system.f_bavail, system.f_frsize);
     for (uint32_t i = 0; is_known && i < files.count; i++) {
         const struct cached *file = vec_at(&files, i);
-        is_known = !__builtin_add_overflow(bytes, file->size, &bytes);
+        is_known = !ckd_add(&bytes, bytes, file->size);
     }
     vec_release(&files);
     closedir(directory);

@@ -7,7 +7,6 @@
 #define SQUALL_CACHE_CACHE_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CACHE_MISSING "XDG_CACHE_HOME is not set, and there is no home directory"

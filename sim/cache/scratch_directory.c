@@ -33,7 +33,7 @@ static void remove_at_exit(void)
 }
 
 /* It leaves the terminal's session, so that Ctrl-C does not end it. */
-static _Noreturn void remove_after(int pipe_end)
+[[noreturn]] static void remove_after(int pipe_end)
 {
     char byte = 0;
     (void)setsid();

@@ -4,7 +4,6 @@
 #ifndef SQUALL_CAMPAIGN_JOB_EXPORT_H
 #define SQUALL_CAMPAIGN_JOB_EXPORT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -207,15 +207,10 @@ int gate_results(struct gate_arguments *arguments)
     struct err err = {0};
     struct text path;
     text_init(&path);
-    struct results *results = NULL;
-    int status = EXIT_HELD;
-    if (!outputs_open(&arguments->outputs, &err) ||
-        !find_results(arguments->results, &path, &err) ||
-        (results = results_open(text_of(&path), RESULTS_READ, &err)) == NULL) {
-        status = fail(&err);
-    } else {
-        status = judge_all(results, text_of(&path), arguments);
-    }
+    const bool is_found =
+        outputs_open(&arguments->outputs, &err) && find_results(arguments->results, &path, &err);
+    struct results *results = is_found ? results_open(text_of(&path), RESULTS_READ, &err) : NULL;
+    const int status = results != NULL ? judge_all(results, text_of(&path), arguments) : fail(&err);
     results_close(results, NULL); /* nothing was written */
     outputs_release(&arguments->outputs);
     text_release(&path);

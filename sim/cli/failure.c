@@ -434,6 +434,7 @@ static int take_cell(struct failure *failure, const struct failure_options *aske
     if (status != EXIT_HELD) {
         return status;
     }
+    ASSERT(failure->opened.plan.cells != NULL);
     failure->cell = &failure->opened.plan.cells[index];
     if (!asked->takes_estimates && asked_is_estimate(&failure->cell->spec)) {
         diagnostics_error(MISTAKE_UNSUPPORTED_SCENARIO,

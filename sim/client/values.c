@@ -13,6 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #define MARK_SIZE     3
@@ -114,8 +115,7 @@ static size_t read_number(struct sq_buffer bytes, uint64_t *number)
     const size_t first = bytes.size > 0 && text[0] == '-' ? 1 : 0;
     size_t end = first;
     for (*number = 0; end < bytes.size && text[end] >= '0' && text[end] <= '9'; end++) {
-        if (__builtin_mul_overflow(*number, 10, number) ||
-            __builtin_add_overflow(*number, text[end] - '0', number)) {
+        if (ckd_mul(number, *number, 10) || ckd_add(number, *number, text[end] - '0')) {
             return 0;
         }
     }

@@ -5,7 +5,6 @@
 #ifndef SQUALL_SIM_CUBIC_H
 #define SQUALL_SIM_CUBIC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CUBIC_WINDOW_INITIAL 10 /* RFC 6928 */

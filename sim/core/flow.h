@@ -5,7 +5,6 @@
 #ifndef SQUALL_SIM_FLOW_H
 #define SQUALL_SIM_FLOW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef SQUALL_DEBUG_SHELL_SESSION_H
 #define SQUALL_DEBUG_SHELL_SESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node;

@@ -5,7 +5,6 @@
 #ifndef SQUALL_SIM_COMMANDS_H
 #define SQUALL_SIM_COMMANDS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct fault_process;

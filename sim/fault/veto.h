@@ -4,8 +4,6 @@
 #ifndef SQUALL_SIM_FAULT_VETO_H
 #define SQUALL_SIM_FAULT_VETO_H
 
-#include <stdbool.h>
-
 struct fault_set;
 struct spec_fault;
 

@@ -7,7 +7,6 @@
 
 #include "sim/base/map.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node;

@@ -6,7 +6,6 @@
 #ifndef SQUALL_SIM_SUPERVISOR_H
 #define SQUALL_SIM_SUPERVISOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node;

@@ -59,7 +59,7 @@
     X(write_set_options)
 
 extern struct libarchive {
-#define LIBARCHIVE_MEMBER(name) __typeof__(archive_##name) *(name);
+#define LIBARCHIVE_MEMBER(name) typeof(archive_##name) *(name);
     LIBARCHIVE_FUNCTIONS(LIBARCHIVE_MEMBER)
 #undef LIBARCHIVE_MEMBER
 } libarchive;

@@ -4,8 +4,6 @@
 #ifndef SQUALL_IMAGE_NAME_H
 #define SQUALL_IMAGE_NAME_H
 
-#include <stdbool.h>
-
 /* True if the text has only the characters of a name, and cannot be taken for an option. */
 bool image_name_is_valid(const char *name);
 /* True for "sha256:" and 64 lowercase hexadecimal digits. */

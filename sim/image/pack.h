@@ -11,7 +11,6 @@
 
 #include "sim/base/err.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

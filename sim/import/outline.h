@@ -11,7 +11,6 @@
 #include "sim/base/vec.h"
 #include "sim/input/yaml.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct outline {

@@ -6,8 +6,6 @@
 
 #include "sim/base/vec.h"
 
-#include <stdbool.h>
-
 enum token_kind {
     TOKEN_END,
     TOKEN_WORD,

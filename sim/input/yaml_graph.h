@@ -6,7 +6,6 @@
 #ifndef SQUALL_INPUT_YAML_GRAPH_H
 #define SQUALL_INPUT_YAML_GRAPH_H
 
-#include <stdbool.h>
 #include <yaml.h>
 
 /* The contract is that of yaml_parser_load. The caller has checked depth and size. */

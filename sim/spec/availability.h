@@ -4,7 +4,6 @@
 #ifndef SQUALL_SPEC_AVAILABILITY_H
 #define SQUALL_SPEC_AVAILABILITY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A failure detector that watches the system alongside its clients. It is either a dedicated load

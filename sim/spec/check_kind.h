@@ -6,7 +6,6 @@
 #ifndef SQUALL_SPEC_CHECK_KIND_H
 #define SQUALL_SPEC_CHECK_KIND_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SPEC_CRASH_PREFIX      "crash:" /* the signal follows, or the name of a checker */

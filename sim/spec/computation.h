@@ -8,7 +8,6 @@
 #ifndef SQUALL_SPEC_COMPUTATION_H
 #define SQUALL_SPEC_COMPUTATION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -3,8 +3,6 @@
  * The traits of the actions, and the compiler's check that fault.def is complete. */
 #include "sim/spec/fault.h"
 
-#include <assert.h>
-
 const struct fault_traits fault_traits[] = {
 #define FAULT_TRAITS(action, blocks, course, strains, life, scope, duration, needs, leaves)        \
     [SPEC_ACTION_##action] = {FAULT_BLOCKS_##blocks,   FAULT_COURSE_##course,                      \

@@ -4,8 +4,6 @@
 #ifndef SQUALL_SPEC_INSTALLER_H
 #define SQUALL_SPEC_INSTALLER_H
 
-#include <stdbool.h>
-
 /* True for "/install" and "/wp-admin/install.php?step=1", but not for "/docs/install". */
 bool installer_has_path(const char *path);
 /* True if the first word of a page's title is one such as "Installation". `title` may be NULL. */

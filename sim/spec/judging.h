@@ -10,7 +10,6 @@
 #include "sim/spec/place.h"
 #include "sim/spec/run.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum spec_check_word {

@@ -189,6 +189,7 @@ static bool is_unusual(int64_t count, int64_t usual)
 
 static struct bins count_bins(const struct spec_load *load, int64_t length_ns, int64_t width_ns)
 {
+    ASSERT(width_ns > 0);
     struct bins bins = {width_ns,
                         .count = (uint32_t)max_i64((length_ns + width_ns - 1) / width_ns, 1)};
     ASSERT(bins.count <= BINS_MAX);

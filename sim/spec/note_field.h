@@ -8,7 +8,6 @@
 
 #include "sim/base/arena.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 /* "": the note lacks that field. A title or body is the last field, and can have spaces. */

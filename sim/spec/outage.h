@@ -7,7 +7,6 @@
 
 #include "sim/base/units.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Requests run for this long before the fault, and again after the time allowed for recovery. */

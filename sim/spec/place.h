@@ -4,7 +4,6 @@
 #ifndef SQUALL_SPEC_PLACE_H
 #define SQUALL_SPEC_PLACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A value's place in the scenario file, for messages; line 0 = not from a file. */

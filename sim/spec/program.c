@@ -150,7 +150,7 @@ static void detach(struct member member, uint32_t room, struct arena *arena)
 
 const struct spec_program *spec_program_of(const struct spec_group *group)
 {
-    static _Thread_local struct spec_program empty;
+    static thread_local struct spec_program empty;
     if (group->program == NULL && empty.image == NULL) {
         for (uint32_t i = 0; i < SPEC_PROGRAM_OPTIONS; i++) {
             clear(member_of(&empty, i));

@@ -5,7 +5,6 @@
 #ifndef SQUALL_SPEC_PROGRAM_COST_H
 #define SQUALL_SPEC_PROGRAM_COST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

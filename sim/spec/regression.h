@@ -15,7 +15,6 @@
 #ifndef SQUALL_SPEC_REGRESSION_H
 #define SQUALL_SPEC_REGRESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct spec_regression_names {

@@ -4,8 +4,6 @@
 #ifndef SQUALL_SPEC_STEP_H
 #define SQUALL_SPEC_STEP_H
 
-#include <stdbool.h>
-
 /* In the order of the key `when.step`. */
 enum step_point { STEP_BEFORE_SEND, STEP_AFTER_SEND, STEP_BEFORE_RECEIVE, STEP_AFTER_RECEIVE };
 

@@ -5,7 +5,6 @@
 #ifndef SQUALL_SPEC_SYSCTL_H
 #define SQUALL_SPEC_SYSCTL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

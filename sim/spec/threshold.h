@@ -7,7 +7,6 @@
 
 #include "sim/spec/place.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum threshold_metric {

@@ -13,8 +13,6 @@
 
 #include "sim/base/arena.h"
 
-#include <stdbool.h>
-
 #define VERSIONS_OR " or "
 
 enum versions_result {

@@ -82,7 +82,7 @@ static bool receive_bytes(int socket, struct vec *bytes)
     return is_whole;
 }
 
-static _Noreturn void run_twin(const struct fork_job *job, int socket)
+[[noreturn]] static void run_twin(const struct fork_job *job, int socket)
 {
     struct run_result result;
     struct vec encoded;

@@ -11,7 +11,6 @@
 #include "sim/host/program/snapshot.h"
 #include "sim/worker/cpu_account.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

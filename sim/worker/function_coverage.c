@@ -72,10 +72,10 @@ static uintptr_t call_target(const uint8_t *after)
 {
     int32_t word = 0;
     memcpy(&word, after - sizeof(word), sizeof(word));
-#if defined(__x86_64__)
+#ifdef __x86_64__
     const bool is_call = after[-5] == 0xe8 || (after[-6] == 0xff && after[-5] == 0x15);
     return is_call ? (uintptr_t)after + (uintptr_t)(intptr_t)word : 0;
-#elif defined(__aarch64__)
+#elifdef __aarch64__
     const bool is_call = (uint32_t)word >> 26 == 0x25; /* bl, with a signed offset of 26 bits */
     const intptr_t words = ((word & 0x3ffffff) ^ 0x2000000) - 0x2000000;
     return is_call ? (uintptr_t)after - sizeof(word) + (uintptr_t)(words * 4) : 0;

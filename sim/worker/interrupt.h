@@ -6,7 +6,6 @@
 #define SQUALL_WORKER_INTERRUPT_H
 
 #include <signal.h>
-#include <stdbool.h>
 
 #define INTERRUPT_SIGNALS 3
 

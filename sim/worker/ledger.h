@@ -7,7 +7,6 @@
 
 #include "sim/base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ledger_fact {

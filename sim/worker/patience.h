@@ -4,7 +4,6 @@
 #ifndef SQUALL_WORKER_PATIENCE_H
 #define SQUALL_WORKER_PATIENCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

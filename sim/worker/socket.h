@@ -4,7 +4,6 @@
 #ifndef SQUALL_WORKER_SOCKET_H
 #define SQUALL_WORKER_SOCKET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Transfers all bytes, in as many calls as needed. Returns false if the peer is gone or missing. */

@@ -30,7 +30,7 @@ struct answer {
 };
 
 /* Serves orders from the socket until it is closed. The worker ends when `parent` does. */
-_Noreturn void work_serve(const struct pool_options *options, struct ledger *ledger, int socket,
-                          pid_t parent);
+[[noreturn]] void work_serve(const struct pool_options *options, struct ledger *ledger, int socket,
+                             pid_t parent);
 
 #endif

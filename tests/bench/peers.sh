@@ -44,10 +44,10 @@ build() {
 
 build_all() {
     # shellcheck disable=SC2046  # file names without blanks
-    build phold_squall "${CC:-cc}" -std=gnu17 -O2 -D_GNU_SOURCE= -ffp-contract=off -iquote . \
+    build phold_squall "${CC:-cc}" -std=gnu23 -O2 -D_GNU_SOURCE= -ffp-contract=off -iquote . \
         "$peers/phold_squall.c" $(ls sim/core/sched*.c sim/base/*.c) -lxxhash -lmd -lm
-    build phold_ns3 "${CXX:-c++}" -std=gnu++17 -O2 -iquote . "$peers/phold_ns3.cc" -lns3-core
-    build phold_simgrid "${CXX:-c++}" -std=gnu++17 -O2 -iquote . "$peers/phold_simgrid.cc" -lsimgrid
+    build phold_ns3 "${CXX:-c++}" -std=gnu++23 -O2 -iquote . "$peers/phold_ns3.cc" -lns3-core
+    build phold_simgrid "${CXX:-c++}" -std=gnu++23 -O2 -iquote . "$peers/phold_simgrid.cc" -lsimgrid
     # Debian's Python: another one on the path would not see Debian's SimPy.
     python=
     for candidate in /usr/bin/python3 python3; do

@@ -319,7 +319,7 @@ scenario()
 
 plugin()
 {
-    ${CC:-cc} -std=c17 -O1 -fPIC -shared -I"$root/sim/include" "$@" || exit 2
+    ${CC:-cc} -std=c23 -O1 -fPIC -shared -I"$root/sim/include" "$@" || exit 2
 }
 
 compile()

@@ -85,7 +85,7 @@ def projects(names: list[str]) -> list[Project]:
 
 
 def base_layer(work: Path) -> bytes:
-    subprocess.run(['gcc', '-std=c17', '-D_GNU_SOURCE=', '-static', '-s', '-o', work / 'probe', HERE / 'probe.c',
+    subprocess.run(['gcc', '-std=c23', '-D_GNU_SOURCE=', '-static', '-s', '-o', work / 'probe', HERE / 'probe.c',
                     '-Wl,--no-warnings'], check=True)
     busybox = Path(shutil.which('busybox') or sys.exit('busybox is missing: install busybox-static'))
     commands = set(subprocess.check_output([busybox, '--list'], text=True).split()) - {'busybox'}

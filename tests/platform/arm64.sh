@@ -5,7 +5,7 @@
 set -eu
 cd "$(dirname "$0")/../.."
 sysroot=$(cd "$1/sysroot" && pwd)
-export CC="aarch64-linux-gnu-gcc --sysroot=$sysroot"
+export CC="clang-22 --target=aarch64-linux-gnu --sysroot=$sysroot"
 # The default CPU model has extensions that are slow to emulate.
 emulator="qemu-aarch64 -cpu neoverse-n1 -L $sysroot"
 PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig make --no-print-directory -j"$(nproc)" \

@@ -22,7 +22,7 @@ read -r first_kernel second_kernel <<<"${ARM64_KERNELS:-6.12 6.1}"
 build()
 {
     PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig make --no-print-directory -j"$(nproc)" BUILD="$directory/programs" \
-        CC="aarch64-linux-gnu-gcc --sysroot=$sysroot" CFLAGS=-g1 WERROR=1 "${files[@]}"
+        CC="clang-22 --target=aarch64-linux-gnu --sysroot=$sysroot" CFLAGS=-g1 WERROR=1 "${files[@]}"
 }
 
 # Does what the scripts of the packages would have done.

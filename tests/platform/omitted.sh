@@ -44,7 +44,7 @@ objects=$(grep -rlE --include='*.c' '__x86_64__|__aarch64__|__asm__|SYS_[a-z]|__
     sim analysis reports models tests/unit | grep -v '^sim/process/' | xargs grep -L '^#include "sim/process/' |
     sed "s|\(.*\)\.c|$work/plain/\1.o|")
 # shellcheck disable=SC2086 # a list of paths without spaces
-expect 0 'sim/core/fiber\.c' make BUILD="$work" MODE=plain WERROR=1 OBJCOPY=true CC='clang --target=aarch64-linux-gnu' \
+expect 0 'sim/core/fiber\.c' make BUILD="$work" MODE=plain WERROR=1 OBJCOPY=true CC='clang-22 --target=aarch64-linux-gnu' \
     CFLAGS='-g0 -isystem /usr/aarch64-linux-gnu/include' $objects
 
 finish

@@ -93,7 +93,7 @@ def finds(squall: str, trials: int, folder: str) -> None:
     plugin = os.path.join(folder, "broken.so")
     source = os.path.join(HERE, "..", "plugins", "broken.c")
     headers = os.path.join(HERE, "..", "..", "sim", "include")
-    subprocess.run(["cc", "-std=c17", "-fPIC", "-shared", "-I", headers, "-o", plugin, source], check=True)
+    subprocess.run(["cc", "-std=c23", "-fPIC", "-shared", "-I", headers, "-o", plugin, source], check=True)
     scenario = os.path.join(folder, "planted.yaml")
     with open(scenario, "w", encoding="utf-8") as file:
         file.write(PLANTED % plugin)

@@ -69,7 +69,7 @@ def main():
     count = int(sys.argv[2]) if len(sys.argv) > 2 else 200
     with tempfile.TemporaryDirectory() as directory:
         os.chdir(directory)
-        subprocess.run(['cc', '-std=c17', '-O1', '-fPIC', '-shared', f'-I{TESTS.parent}/sim/include',
+        subprocess.run(['cc', '-std=c23', '-O1', '-fPIC', '-shared', f'-I{TESTS.parent}/sim/include',
                         '-o', 'failover.so', TESTS / 'plugins/failover.c', '-lm'], check=True)
         scenario = (TESTS / 'plugins/failover.yaml').read_text(encoding='utf-8')
         sweep = ', '.join(options for _, options, _ in DISTRIBUTIONS)

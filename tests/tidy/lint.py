@@ -29,7 +29,7 @@ STAMP_AGE_S_MAX = 30 * 86400  # since its last use
 BATCH_FILES = 20
 TOPIC_LIBRARY = 'tests/cli/lib.sh'
 # With this limit of nodes the analyzer is ten times as quick.
-C_FLAGS = ['-std=c17', '-xc', '-D_GNU_SOURCE=', '-DHAVE_RAFT', '-DRAFT_VERSION=""', '-DHAVE_DQLITE',
+C_FLAGS = ['-std=c23', '-xc', '-D_GNU_SOURCE=', '-DHAVE_RAFT', '-DRAFT_VERSION=""', '-DHAVE_DQLITE',
            '-DDQLITE_VERSION=""', '-DSQUALL_COMMIT=""',
            '-DSQUALL_FLAGS=""', '-iquote', '.', '-Isim/include', '-Wreserved-identifier',
            '-Xclang', '-analyzer-config', '-Xclang', 'max-nodes=12000']
@@ -67,7 +67,7 @@ def commands(path: str, build: str) -> list[Command]:
     """The lints of one file."""
     kind = language(path)
     if kind == 'c':
-        return [('clang-tidy', '--quiet', 'FILES', '--', *C_FLAGS, *(ARM64_FLAGS if 'aarch64' in path else []))]
+        return [('clang-tidy-22', '--quiet', 'FILES', '--', *C_FLAGS, *(ARM64_FLAGS if 'aarch64' in path else []))]
     if kind == 'shell':
         return [('shellcheck', '--external-sources', '--format=gcc', 'FILES')]
     style = ('flake8', '--isolated', '--jobs=1', '--max-line-length=120', 'FILES')

@@ -157,10 +157,13 @@ def check_names(texts):
 
 
 def check_headers(names):
-    """Each header compiles alone."""
-    flags = ('-std=c17', '-D_GNU_SOURCE', '-fsyntax-only', '-iquote', '.', '-Isim/include', '-x', 'c', 'FILES')
-    return lint.run([(('clang', *lint.ARM64_FLAGS, *flags) if 'aarch64' in name else ('cc', *flags), name)
-                     for name in names if name.endswith('.h')])
+    """Each header compiles alone. Those of plugins also compile as C17, which released plugins use."""
+    flags = ('-D_GNU_SOURCE', '-fsyntax-only', '-iquote', '.', '-Isim/include', '-x', 'c', 'FILES')
+    headers = [name for name in names if name.endswith('.h')]
+    own = [((*(('clang-22', *lint.ARM64_FLAGS) if 'aarch64' in name else ('cc',)), '-std=c23', *flags), name)
+           for name in headers]
+    public = [(('cc', '-std=c17', *flags), name) for name in headers if name.startswith('sim/include/')]
+    return lint.run(own + public)
 
 
 def main():

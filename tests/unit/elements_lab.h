@@ -315,6 +315,7 @@ static inline bool lab_subset_explains(const struct op_history *op_history, uint
         }
         for (uint32_t j = 0; is_in && j < operation->step_count; j++) {
             const struct fact fact = fact_at(op_history, i, j);
+            ASSERT(i != read || fact.is_known);
             sums[fact.step->key] += i == read ? -fact.values[0] : fact.step->value;
         }
     }

@@ -5,7 +5,6 @@
 #define SQUALL_TESTS_NEAR_H
 
 #include <math.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Prints both values if they differ by more than `relative` times the expected one. */

@@ -16,7 +16,6 @@
 #ifndef SQUALL_TESTS_UNIT_SNAPSHOT_H
 #define SQUALL_TESTS_UNIT_SNAPSHOT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SNAPSHOT_DIRECTORY "tests/unit/snapshots"

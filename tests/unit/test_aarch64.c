@@ -33,10 +33,10 @@ static uint64_t draw(void)
 
 struct outcome {
     mcontext_t machine;
-    _Alignas(16) uint64_t memory[8];
+    alignas(16) uint64_t memory[8];
 };
 
-static _Alignas(16) uint64_t memory[8];
+static alignas(16) uint64_t memory[8];
 static mcontext_t *native; /* the registers before the instruction, and then after it */
 static mcontext_t suspended;
 

@@ -24,7 +24,7 @@ static void in_temporary_directory(void (*run)(void))
     if (is_ready) {
         run();
     }
-    CHECK_EQUAL(chdir(before), 0);
+    CHECK(before != NULL && chdir(before) == 0);
     free(before);
     directory_remove(root);
     CHECK(access(root, F_OK) != 0);

@@ -233,7 +233,7 @@ def examine(squall, directory, drawn):
 
 
 def build(tools):
-    compiler = ['cc', '-std=c17', '-D_GNU_SOURCE', '-Isim/include', '-O1', '-s']
+    compiler = ['cc', '-std=c23', '-D_GNU_SOURCE', '-Isim/include', '-O1', '-s']
     for command in ([*compiler, '-static', '-o', tools / 'queue', 'tests/verdicts/queue_program.c'],
                     [*compiler, '-shared', '-fPIC', '-o', tools / 'queue.so', 'tests/verdicts/queue_plugin.c']):
         done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)

@@ -529,7 +529,7 @@ int main(int count, char **arguments)
 {
     role = count > 1 ? arguments[1] : "store";
     if (is(role, "check")) {
-        return (int)!is_healthy();
+        return is_healthy() ? 0 : 1;
     }
     read_settings();
     start();

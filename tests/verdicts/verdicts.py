@@ -87,7 +87,7 @@ def has_programs(squall):
 
 def build(work):
     """Builds the image and the plugin, which all systems share."""
-    compiler = ['cc', '-std=c17', '-D_GNU_SOURCE', '-Isim/include', '-O1', '-s']
+    compiler = ['cc', '-std=c23', '-D_GNU_SOURCE', '-Isim/include', '-O1', '-s']
     for command in ([*compiler, '-static', '-o', work / 'service', 'tests/verdicts/service.c'],
                     [*compiler, '-static', '-o', work / 'notes', 'tests/verdicts/notes.c'],
                     [*compiler, '-shared', '-fPIC', '-o', work / 'plugin.so', 'tests/verdicts/plugin.c'],

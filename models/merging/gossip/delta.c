@@ -15,6 +15,8 @@
 
 #include "../../plant.h"
 
+#include <stdckdint.h>
+
 enum kind { KIND_ENTRY, KIND_OWN_REMOVAL, KIND_REMOVAL, KIND_COUNT };
 
 /* -------------------------------------------------------------------------------------- writing */
@@ -329,9 +331,8 @@ static void join_actor(struct join *join)
     const uint64_t from = read_number(reader);
     const uint64_t more = read_number(reader);
     const uint64_t count = read_number(reader);
-    reader->is_bad = reader->is_bad || distance == 0 ||
-                     __builtin_add_overflow(join->id, distance, &join->id) ||
-                     __builtin_add_overflow(from, more, &join->to);
+    reader->is_bad = reader->is_bad || distance == 0 || ckd_add(&join->id, join->id, distance) ||
+                     ckd_add(&join->to, from, more);
     if (reader->is_bad) {
         return;
     }

@@ -5,6 +5,8 @@
  * data. */
 #include "elements.h"
 
+#include <stdckdint.h>
+
 #define SLOTS_MIN  16
 #define NEIGHBOURS 8
 
@@ -56,8 +58,7 @@ static bool read_number(const char **at, const char *end, uint64_t *number, char
     *number = 0;
     for (; *at < end && **at >= '0' && **at <= '9'; (*at)++) {
         const uint64_t digit = (uint64_t)(**at - '0');
-        if (__builtin_mul_overflow(*number, 10, number) ||
-            __builtin_add_overflow(*number, digit, number)) {
+        if (ckd_mul(number, *number, 10) || ckd_add(number, *number, digit)) {
             return false;
         }
     }

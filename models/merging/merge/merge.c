@@ -5,6 +5,8 @@
 
 #include "types.h"
 
+#include <stdckdint.h>
+
 #define BUFFER_ROOM_MIN 64
 
 static const struct merge_type *const types[] = {
@@ -66,8 +68,8 @@ bool merge_scan(struct merge_bytes text, uint64_t *number)
     const char *digits = text.data;
     *number = 0;
     for (size_t i = 0; i < text.size; i++) {
-        if (digits[i] < '0' || digits[i] > '9' || __builtin_mul_overflow(*number, 10, number) ||
-            __builtin_add_overflow(*number, (uint64_t)(digits[i] - '0'), number)) {
+        if (digits[i] < '0' || digits[i] > '9' || ckd_mul(number, *number, 10) ||
+            ckd_add(number, *number, (uint64_t)(digits[i] - '0'))) {
             return false;
         }
     }

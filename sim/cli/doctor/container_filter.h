@@ -4,8 +4,6 @@
 #ifndef SQUALL_CLI_CONTAINER_FILTER_H
 #define SQUALL_CLI_CONTAINER_FILTER_H
 
-#include <stdbool.h>
-
 /* Makes this process and its descendants fail the calls that Docker's default profile refuses to a
  * container without added capabilities. It also turns address randomization on. False: errno has
  * the cause. */

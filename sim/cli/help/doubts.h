@@ -6,8 +6,6 @@
 
 #include "sim/base/err.h"
 
-#include <stdbool.h>
-
 /* False, with no output, if no kind has this word. */
 bool doubts_explain(const char *word);
 /* Prints the body of docs/reference/doubts.md. */

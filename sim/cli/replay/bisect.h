@@ -5,8 +5,6 @@
 #ifndef SQUALL_CLI_BISECT_H
 #define SQUALL_CLI_BISECT_H
 
-#include <stdbool.h>
-
 /* Is --bisect among the options? */
 bool bisect_is_asked(char **argv);
 /* Runs the command without that option in a child process, and maps any way of ending to a status.

@@ -200,7 +200,7 @@ static int await_original(struct packing *packing, pid_t pid, int file)
     return status;
 }
 
-static _Noreturn void become_verifier(struct packing *packing, int json, int errors)
+[[noreturn]] static void become_verifier(struct packing *packing, int json, int errors)
 {
     const char *words[] = {"squall",
                            "replay",

@@ -4,7 +4,6 @@
 #ifndef SQUALL_SIM_FAILOVER_RULE_H
 #define SQUALL_SIM_FAILOVER_RULE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The nodes that choose the successor. */

@@ -5,7 +5,6 @@
 #ifndef SQUALL_SIM_DISK_JOURNAL_H
 #define SQUALL_SIM_DISK_JOURNAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct disk;

@@ -5,7 +5,6 @@
 #define SQUALL_SIM_FS_CREDENTIALS_H
 
 #include <linux/capability.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define GROUPS_MAX         64 /* supplementary groups of a process */

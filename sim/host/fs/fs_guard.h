@@ -10,7 +10,6 @@
 #ifndef SQUALL_SIM_FS_GUARD_H
 #define SQUALL_SIM_FS_GUARD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Comparing a block costs about as much as a fault. No host has larger pages. */

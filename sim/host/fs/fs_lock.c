@@ -7,6 +7,7 @@
  * request also meets those of the other mounts. */
 #include "sim/host/fs/fs_volume.h"
 
+#include <stdckdint.h>
 #include <sys/file.h>
 
 #define OWNER_IS_FILE    (UINT64_C(1) << 32)
@@ -154,7 +155,7 @@ static int read_range(const struct fs_file *file, const struct flock *range, str
     if (range->l_whence < SEEK_SET || range->l_whence > SEEK_END) {
         return -EINVAL;
     }
-    if (__builtin_add_overflow(base, range->l_start, &lock->first)) {
+    if (ckd_add(&lock->first, base, range->l_start)) {
         return -EOVERFLOW;
     }
     lock->last = INT64_MAX;
@@ -162,7 +163,7 @@ static int read_range(const struct fs_file *file, const struct flock *range, str
         lock->last = lock->first - 1;
         lock->first += range->l_len;
     } else if (lock->first >= 0 && range->l_len > 0 &&
-               __builtin_add_overflow(lock->first, range->l_len - 1, &lock->last)) {
+               ckd_add(&lock->last, lock->first, range->l_len - 1)) {
         return -EOVERFLOW;
     }
     const bool is_type =

@@ -9,7 +9,7 @@
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/program/work.h"
 
-_Static_assert(FS_MOUNTS_MAX - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
+static_assert(FS_MOUNTS_MAX - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
 
 static const struct spec_disk memory_spec = {.read.kind = DIST_CONSTANT,
                                              .write.kind = DIST_CONSTANT,

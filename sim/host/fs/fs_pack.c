@@ -19,8 +19,8 @@
 
 #define SECONDS_MAX (INT64_MAX / NS_PER_S)
 
-_Static_assert(PACK_PAGE_BYTES == DISK_PAGE_BYTES && PACK_NAME_MAX == DISK_NAME_BYTES_MAX,
-               "a pack's pages and names fit the disk");
+static_assert(PACK_PAGE_BYTES == DISK_PAGE_BYTES && PACK_NAME_MAX == DISK_NAME_BYTES_MAX,
+              "a pack's pages and names fit the disk");
 
 static const struct pack *pack_of(const struct fs *fs, const struct disk_inode *inode)
 {

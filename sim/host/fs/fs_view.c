@@ -10,8 +10,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-static _Thread_local bool are_guards_allowed;
-static _Thread_local bool are_guards_banned;
+static thread_local bool are_guards_allowed;
+static thread_local bool are_guards_banned;
 
 /* The host's pages may be larger than the simulated disk's. A plugin sees the host's size. */
 static size_t page_bytes(void)

@@ -32,7 +32,7 @@ struct checked {
 
 /* --------------------------------------------------------------------------------------- checks */
 
-__attribute__((cold)) static _Noreturn void reject(const char *phrase, const char *reason)
+[[noreturn]] __attribute__((cold)) static void reject(const char *phrase, const char *reason)
 {
     struct node *node = node_current();
     if (node == NULL) { /* there is no node to crash, and the run may be over */

@@ -6,7 +6,6 @@
 
 #include "sim/host/plugin/plugin.h"
 
-#include <assert.h>
 #include <string.h>
 
 #define ABI_OLDEST 9 /* the first version with checkers */

@@ -4,8 +4,6 @@
 #ifndef SQUALL_SIM_FOREIGN_CALLS_H
 #define SQUALL_SIM_FOREIGN_CALLS_H
 
-#include <stdbool.h>
-
 /* Returns the unsimulated functions used by the plugin just loaded and by its libraries. The list
  * has no duplicates, ends with NULL and is valid until the program exits. `is_hosted`: the plugin's
  * ordinary C library calls are simulated, so they are left out. `is_on_sqlite`: set if the plugin

@@ -18,7 +18,7 @@
 /* The C library's own definition of `name`. */
 #define REAL(name)                                                                                 \
     __extension__({                                                                                \
-        static __typeof__(&(name)) function;                                                       \
+        static typeof(&(name)) function;                                                           \
         if (function == NULL) {                                                                    \
             void *const symbol = interpose_find(#name);                                            \
             memcpy(&function, &symbol, sizeof(function));                                          \

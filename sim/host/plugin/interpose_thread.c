@@ -27,7 +27,7 @@ int call_create(pthread_t *id, const pthread_attr_t *attributes, entry run, void
 int call_join(pthread_t id, void **result) AS(pthread_join);
 int call_detach(pthread_t id) AS(pthread_detach);
 pthread_t call_self(void) AS(pthread_self);
-_Noreturn void call_exit_thread(void *result) AS(pthread_exit);
+[[noreturn]] void call_exit_thread(void *result) AS(pthread_exit);
 int call_setname(pthread_t id, const char *name) AS(pthread_setname_np);
 int call_once(pthread_once_t *control, void (*run)(void)) AS(pthread_once);
 int call_key_create(pthread_key_t *key, destructor end) AS(pthread_key_create);

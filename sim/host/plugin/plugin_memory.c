@@ -19,6 +19,7 @@
 
 #include <errno.h>
 #include <malloc.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -65,7 +66,7 @@ static void *node_calloc(size_t count, size_t size)
 {
     struct sq_env *env = node_hosted();
     size_t bytes = 0;
-    if (env == NULL || __builtin_mul_overflow(count, size, &bytes)) {
+    if (env == NULL || ckd_mul(&bytes, count, size)) {
         return calloc(count, size);
     }
     void *block = node_malloc(bytes);

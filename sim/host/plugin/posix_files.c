@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdckdint.h>
 #include <string.h>
 #include <sys/file.h>
 #include <unistd.h>
@@ -343,7 +344,7 @@ ssize_t posix_files_transfer(struct sq_env *env, int descriptor, const struct io
         return file == NULL ? -EBADF : -EINVAL;
     }
     for (int i = 0; i < count; i++) {
-        if (__builtin_add_overflow(call.size, parts[i].iov_len, &call.size)) {
+        if (ckd_add(&call.size, call.size, parts[i].iov_len)) {
             return -EINVAL;
         }
     }

@@ -122,7 +122,7 @@ void shared_objects_each_reference(const struct object *object,
 
 /* --------------------------------------------------------------------------------- constructors */
 
-#if defined(__aarch64__)
+#ifdef __aarch64__
 #define RELATIVE R_AARCH64_RELATIVE
 #else
 #define RELATIVE R_X86_64_RELATIVE

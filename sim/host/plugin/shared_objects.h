@@ -7,7 +7,6 @@
 #define SQUALL_SIM_SHARED_OBJECTS_H
 
 #include <link.h>
-#include <stdbool.h>
 
 struct object {
     const struct dl_phdr_info *info;

@@ -8,8 +8,6 @@
 
 #include "sim/base/arena.h"
 
-#include <stdbool.h>
-
 /* The memory ranges of the static variables of a plugin and its libraries. */
 struct statics;
 

@@ -5,8 +5,6 @@
 #ifndef SQUALL_SIM_POD_EVENTS_H
 #define SQUALL_SIM_POD_EVENTS_H
 
-#include <stdbool.h>
-
 struct node;
 struct world;
 

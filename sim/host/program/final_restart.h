@@ -6,7 +6,6 @@
 #ifndef SQUALL_HOST_FINAL_RESTART_H
 #define SQUALL_HOST_FINAL_RESTART_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node;

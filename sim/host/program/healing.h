@@ -48,8 +48,8 @@ bool healing_could_cover(struct sq_env *env, int status);
 /* Call for each completion and each covered exit with status 0, even before time 0. */
 void healing_on_success(struct sq_env *env, bool is_completion);
 /* Reports a covered exit, and ends the node's process. */
-_Noreturn void healing_restart(struct sq_env *env, int status,
-                               const struct lifecycle_failure *failure);
+[[noreturn]] void healing_restart(struct sq_env *env, int status,
+                                  const struct lifecycle_failure *failure);
 /* Text that follows a clause, and names a peer that has refused the node; "": none has. */
 const char *healing_name_refuser(struct sq_env *env);
 

@@ -61,7 +61,7 @@ bool lifecycle_can_complete(struct sq_env *env);
 /* True for a job that runs again after a power loss, that no group waits for, and that its
  * restart policy will not retry. */
 bool lifecycle_ignores_status(struct sq_env *env);
-_Noreturn void lifecycle_complete(struct sq_env *env);
+[[noreturn]] void lifecycle_complete(struct sq_env *env);
 /* Advice for a failure of the node, as text that follows a clause; "": there is none. */
 const char *lifecycle_hint(struct sq_env *env);
 /* Call before an exit fails process.runs. A workload does not run again after that. */
@@ -73,7 +73,7 @@ bool lifecycle_is_exit_final(const struct node *node);
 /* True if the restart policy gives the node another try, so that a failed exit is no violation. */
 bool lifecycle_can_retry(struct sq_env *env);
 /* Ends the node's process, and keeps a copy of the failure in case the node never recovers. */
-_Noreturn void lifecycle_retry(struct sq_env *env, const struct lifecycle_failure *failure);
+[[noreturn]] void lifecycle_retry(struct sq_env *env, const struct lifecycle_failure *failure);
 
 /* ------------------------------------------------------------------------------ for the engine */
 

@@ -133,7 +133,7 @@ bool operator_has_disk_error(struct sq_env *env);
 /* Hits the probe process.stopped, unless a disk error may have kept the program from flushing. */
 void operator_on_orderly_exit(struct sq_env *env);
 /* The program has exited as the scenario expects. The node's restart policy applies. */
-_Noreturn void operator_expected_exit(struct sq_env *env);
+[[noreturn]] void operator_expected_exit(struct sq_env *env);
 
 /* ------------------------------------------------------------------------------ for the engine */
 

@@ -70,6 +70,6 @@ void program_count_probe(struct sq_env *env, const char *name);
 
 /* Report a violation of process.runs. program_fail also crashes the node. */
 void program_violate(struct sq_env *env, const char *text, struct signature signature);
-_Noreturn void program_fail(struct sq_env *env, const char *text, struct signature signature);
+[[noreturn]] void program_fail(struct sq_env *env, const char *text, struct signature signature);
 
 #endif

@@ -6,7 +6,6 @@
 #ifndef SQUALL_SIM_PROGRAM_MEMORY_H
 #define SQUALL_SIM_PROGRAM_MEMORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct sq_env;

@@ -6,7 +6,6 @@
 #ifndef SQUALL_SIM_WATCHDOG_H
 #define SQUALL_SIM_WATCHDOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define WATCHDOG_TIMEOUT_S 60

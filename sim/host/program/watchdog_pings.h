@@ -5,7 +5,6 @@
 #ifndef SQUALL_SIM_WATCHDOG_PINGS_H
 #define SQUALL_SIM_WATCHDOG_PINGS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node;

@@ -12,7 +12,6 @@
 #include "sim/base/arena.h"
 #include "sim/host/traffic/call_name.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -185,7 +185,8 @@ static bool apply(struct reader *reader, const struct option *option, const char
                   const char *value)
 {
     const bool is_jar = option->effect == EFFECT_COOKIE && strchr(value, '=') == NULL;
-    switch (is_jar ? EFFECT_IGNORED_VALUE : option->effect) {
+    const enum effect effect = is_jar ? EFFECT_IGNORED_VALUE : option->effect;
+    switch (effect) {
     case EFFECT_NONE:
         break;
     case EFFECT_IGNORED:

@@ -77,7 +77,7 @@ void build_report(struct build *build, struct view view, const char *key, diag_r
     __attribute__((format(printf, 6, 7)));
 /* Law of durations under `key`, a constant `otherwise` when absent; false after a complaint. */
 bool build_law(struct build *build, struct view view, const char *key, int64_t otherwise,
-               struct dist *law);
+               struct dist *dist);
 /* {jitter, distribution} of a latency: the fixed part and the law that is added to it. */
 void build_jitter(struct build *build, struct view view, int64_t *latency_ns, struct dist *jitter);
 /* {latency, jitter, distribution} of a link on which light takes `floor_ns` one way; 0: nobody

@@ -33,7 +33,7 @@ const struct yaml_node *kubernetes_read(const struct kubernetes_request *request
 const struct yaml_node *kubernetes_parse(const char *file, struct text *content,
                                          struct arena *arena, struct diag *diag);
 /* Is the object one of these kinds, such as "Job|Pod", and not a custom kind of the same name? */
-bool kubernetes_is_kind(const struct yaml_node *object, const char *kinds);
+bool kubernetes_is_kind(const struct yaml_node *object, const char *names);
 /* "" if the object lacks it. */
 const char *kubernetes_annotation(const struct yaml_node *object, const char *name);
 enum kubernetes_phase kubernetes_phase_of(const struct yaml_node *object);

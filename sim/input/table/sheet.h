@@ -12,7 +12,6 @@
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SHEET_NO_COLUMN UINT32_MAX

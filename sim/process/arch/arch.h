@@ -10,7 +10,6 @@
 
 #include <elf.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <ucontext.h>
 
 /* ----------------------------------------------------------------------------------- registers */
@@ -39,12 +38,12 @@ static inline void arch_redirect(mcontext_t *machine, void (*function)(void), ui
 /* Call it after storing instructions, while they are readable. */
 static inline void arch_publish_code(const void *code, size_t size);
 /* Enters a program as the kernel does. */
-_Noreturn static inline void arch_enter_program(void *stack, uint64_t entry);
+[[noreturn]] static inline void arch_enter_program(void *stack, uint64_t entry);
 
 /* Also struct arch_bases, struct arch_context and the macros that x86_64/machine.h explains. */
-#if defined(__x86_64__)
+#ifdef __x86_64__
 #include "sim/process/arch/x86_64/machine.h"
-#elif defined(__aarch64__)
+#elifdef __aarch64__
 #include "sim/process/arch/aarch64/machine.h"
 #else
 #error "the process engine does not support this CPU"
@@ -56,7 +55,7 @@ _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry);
 void arch_signal_return(void);
 #define SA_RESTORER 0x04000000
 /* The loader defines this function. Its entry point calls it with the kernel's stack pointer. */
-_Noreturn void loader_main(long *stack);
+[[noreturn]] void loader_main(long *stack);
 
 /* The system call instruction of real_syscall. */
 void arch_stub(void);
@@ -77,7 +76,7 @@ uintptr_t arch_hook_stub(uint32_t index);
 long arch_call_on_stack(long number, const struct syscall_args *args,
                         long (*function)(long, const struct syscall_args *));
 /* Loads all registers from a context. */
-_Noreturn void arch_resume(struct arch_context *context);
+[[noreturn]] void arch_resume(struct arch_context *context);
 
 /* The top of a new stack. Set `entry` to arch_start_entry. A child of clone(2) or the first
  * arch_switch then calls `run`. `value` is that of the switch. */
@@ -111,8 +110,8 @@ uintptr_t arch_copy_context(struct arch_context *copy, const ucontext_t *context
 typedef void arch_handler(int signal, siginfo_t *info, void *context);
 /* Copies the outermost frame of the real signal stack to below `top`, and runs the handler there.
  */
-_Noreturn void arch_move_handler(arch_handler *handler, const siginfo_t *info,
-                                 const ucontext_t *context, uintptr_t top);
+[[noreturn]] void arch_move_handler(arch_handler *handler, const siginfo_t *info,
+                                    const ucontext_t *context, uintptr_t top);
 /* Continues the program after a trapped call, at less cost than rt_sigreturn(2). It restores only
  * registers, and returns if it cannot. */
 void arch_return_quickly(const ucontext_t *context);

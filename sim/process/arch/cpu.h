@@ -7,7 +7,6 @@
 #define SQUALL_PROCESS_ARCH_CPU_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <ucontext.h>

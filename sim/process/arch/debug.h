@@ -10,7 +10,7 @@
 #include <signal.h>
 #include <sys/types.h>
 
-#if defined(__x86_64__)
+#ifdef __x86_64__
 #define DEBUG_ARCHITECTURE   "i386:x86-64" /* as gdb names it */
 #define DEBUG_BREAKPOINT     0xcc
 #define DEBUG_SYSCALL_BYTES  2

@@ -4,7 +4,6 @@
 #ifndef SQUALL_PROCESS_ARCH_FLOW_H
 #define SQUALL_PROCESS_ARCH_FLOW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum arch_target {

@@ -6,11 +6,10 @@
 
 #include "sim/process/shm/shm_entry.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/user.h>
 
-#if defined(__x86_64__)
+#ifdef __x86_64__
 #define REGISTERS_DWARF          17    /* the registers that unwinding needs */
 #define REGISTERS_HAVE_LINK      false /* a call puts its return address in a register */
 #define REGISTERS_ARGUMENTS_CODE 24    /* the bytes before a return address that set arguments */

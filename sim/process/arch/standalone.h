@@ -6,11 +6,11 @@
 #define SQUALL_PROCESS_ARCH_STANDALONE_H
 
 /* The including file defines this function. `stack` points to argc, which argv follows. */
-__attribute__((visibility("hidden"))) _Noreturn void standalone_main(const long *stack);
+[[noreturn]] __attribute__((visibility("hidden"))) void standalone_main(const long *stack);
 /* Returns the result or -errno. */
 static inline long standalone_call(long number, const long arguments[3]);
 
-#if defined(__x86_64__)
+#ifdef __x86_64__
 #include "sim/process/arch/x86_64/standalone.h"
 #else
 #include "sim/process/arch/aarch64/standalone.h"

@@ -7,7 +7,6 @@
 
 #include "sim/process/arch/arch.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <ucontext.h>
 

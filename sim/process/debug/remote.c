@@ -33,8 +33,8 @@ static const char digits[] = "0123456789abcdef";
 /* ------------------------------------------------------------------------------------------ gdb */
 
 /* The pipe hides a line for each file that gdb reads. */
-static _Noreturn void become_gdb(const struct remote *remote, int directory,
-                                 const char *const *commands)
+[[noreturn]] static void become_gdb(const struct remote *remote, int directory,
+                                    const char *const *commands)
 {
     const char *const setup[] = {"set pagination off",
                                  "set confirm off",

@@ -29,7 +29,7 @@
 #define INDENT         "\n    "
 #define REPORT_END_NS  (100 * NS_PER_MS) /* a sanitizer ends the program within this time */
 
-_Static_assert(KEPT_SIZE <= LAST_OUTPUT_SIZE, "the cause of a failure quotes a kept line");
+static_assert(KEPT_SIZE <= LAST_OUTPUT_SIZE, "the cause of a failure quotes a kept line");
 
 /* A stream with an incomplete line. */
 struct source {

@@ -238,7 +238,7 @@ static bool is_replaced(const struct process *process, int status)
 }
 
 /* The kubelet handles any exit. Only a crash or one of squall's refusals is a violation. */
-_Noreturn static void exit_container(struct process *process)
+[[noreturn]] static void exit_container(struct process *process)
 {
     struct sq_env *env = process->env;
     const int status = process->end_status & ~WCOREFLAG;

@@ -17,7 +17,7 @@ void operate_read_line(struct process *process, const char *line);
 /* Handles the incomplete lines of a node that goes down, or whose run ends. */
 void operate_end(struct sq_env *env);
 /* Ends the node, whose program has ended. */
-_Noreturn void operate_exit(struct process *process);
+[[noreturn]] void operate_exit(struct process *process);
 /* Sends the stop signal, and runs the program. Call it on the main fiber. */
 void operate_stop(struct sq_env *env, void *unused);
 

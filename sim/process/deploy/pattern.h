@@ -4,8 +4,6 @@
 #ifndef SQUALL_PROCESS_PATTERN_H
 #define SQUALL_PROCESS_PATTERN_H
 
-#include <stdbool.h>
-
 /* True if the pattern matches a part of the line. An invalid pattern matches nothing. */
 bool pattern_matches(const char *pattern, const char *line);
 

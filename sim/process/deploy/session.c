@@ -13,7 +13,7 @@
 
 #define WORDS_MAX 256
 
-_Static_assert(SESSION_MODES_SIZE == sizeof(struct shm_terminal_modes), "the same layout");
+static_assert(SESSION_MODES_SIZE == sizeof(struct shm_terminal_modes), "the same layout");
 
 /* $0 is the name of the node. */
 static const char start_shell[] =

@@ -80,7 +80,7 @@ typedef void entry_visitor(struct sq_env *env, const char *directory, const char
 
 static void visit_entries(struct sq_env *env, const char *path, entry_visitor *visit)
 {
-    _Alignas(struct dirent64) char listing[LISTING_SIZE];
+    alignas(struct dirent64) char listing[LISTING_SIZE];
     char rest[FS_PATH_SIZE];
     if (!S_ISDIR(mode_of(env, path))) {
         return;

@@ -13,7 +13,7 @@
 
 #define SERVING_NS NS_PER_S /* for which a program must listen before it is stopped */
 
-static _Noreturn void park(struct sq_env *env)
+[[noreturn]] static void park(struct sq_env *env)
 {
     for (;;) {
         env->fiber->park(env);

@@ -15,6 +15,6 @@ void trial_begin(struct process *process);
  * state, and 0 at first. Returns true when the program is to be stopped. */
 bool trial_is_due(struct process *process, sq_time *serving_ns);
 /* The program has ended after its stop signal. */
-_Noreturn void trial_end(struct process *process, bool is_orderly);
+[[noreturn]] void trial_end(struct process *process, bool is_orderly);
 
 #endif

@@ -223,7 +223,7 @@ static struct suspect *better(struct suspect *best, struct suspect *other)
 static const char *describe(struct process *process, const struct suspect *suspect,
                             bool needs_peers)
 {
-    static _Thread_local char text[WHAT_SIZE + 96];
+    static thread_local char text[WHAT_SIZE + 96];
     const char *peer = needs_peers ? program_refused_node(process->env) : NULL;
     if (suspect != NULL) {
         (void)snprintf(text, sizeof(text), "squall refused %s", suspect->what);

@@ -5,7 +5,6 @@
 #ifndef SQUALL_PROCESS_CHILDREN_H
 #define SQUALL_PROCESS_CHILDREN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/wait.h>
 

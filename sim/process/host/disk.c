@@ -134,7 +134,7 @@ static struct privileges use_real_ids(const struct shm_user *user, struct fs_cal
 
 static void look_for_certificates(struct sq_env *env, const struct fs_call *call, uint32_t file)
 {
-    static _Thread_local char data[CERTIFICATE_FILE_BYTES];
+    static thread_local char data[CERTIFICATE_FILE_BYTES];
     if (call->path == NULL || (call->flags & (O_ACCMODE | O_DIRECTORY | O_PATH)) != O_RDONLY) {
         return;
     }

@@ -10,7 +10,6 @@
 #ifndef SQUALL_PROCESS_HANG_H
 #define SQUALL_PROCESS_HANG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct process;

@@ -439,7 +439,7 @@ void launch_begin(struct process *process)
     cpu_pin_acquire();
     shm->memory = memory;
     (void)snprintf(shm->loader, sizeof(shm->loader), "%s", loader);
-    _Static_assert(sizeof(shm->host_root) > HOST_VIEW_ROOT_MAX, "the root is never cut");
+    static_assert(sizeof(shm->host_root) > HOST_VIEW_ROOT_MAX, "the root is never cut");
     (void)snprintf(shm->host_root, sizeof(shm->host_root), "%s", host_view_root());
     fill_shm(process, shm);
     coverage_hits_begin(process);

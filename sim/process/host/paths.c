@@ -11,7 +11,7 @@
 #define RESTORED_SIZE 65536
 #define WORD_ENDS     " \t\"'`:;,()[]<>"
 
-_Static_assert(PATH_SIZE == ROOTED_PATH_SIZE, "a result fits a caller's buffer");
+static_assert(PATH_SIZE == ROOTED_PATH_SIZE, "a result fits a caller's buffer");
 
 /* `make servers` unpacks servers into build/servers, and squall is in build/release. */
 static void find_servers(char directory[PATH_SIZE])

@@ -159,15 +159,15 @@ void note_input(struct process *process, const struct shm_record *record, const 
 /* Reports the lookup of a name outside the simulation. */
 void note_refused_lookup(struct process *process, const char *name);
 /* For a process that has exited with this status of enum start_failure (start_failure.c). */
-_Noreturn void start_failure_report(struct process *process, const struct shm_process *failed,
-                                    int status);
+[[noreturn]] void start_failure_report(struct process *process, const struct shm_process *failed,
+                                       int status);
 /* Reports a program that starts as an input. `operand` is its first argument that is not an
  * option, or NULL. */
 void note_command(struct process *process, const char *program, const char *operand);
 /* Ends the campaign's worker, or the command, with a host error: "NODE: WHAT: WHY". */
-_Noreturn void note_host_error(struct process *process, const char *what, const char *why);
+[[noreturn]] void note_host_error(struct process *process, const char *what, const char *why);
 /* The same for a failed assertion. */
-_Noreturn void note_assertion(struct process *process, const struct shm_assertion *failed);
+[[noreturn]] void note_assertion(struct process *process, const struct shm_assertion *failed);
 
 /* -------------------------------------------------------------------------------- executable.c */
 

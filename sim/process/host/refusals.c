@@ -223,7 +223,7 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         return;
     }
     if (reason == REFUSAL_THREAD_LIMIT) {
-        _Static_assert(SHM_THREADS == 1024 && SHM_PROCESSES == 128, "messages state the limits");
+        static_assert(SHM_THREADS == 1024 && SHM_PROCESSES == 128, "messages state the limits");
         log_topic_say(env, LOG_REFUSAL, "refused the call %s (too many threads or processes)",
                       call);
         program_reach_thread_limit(env);

@@ -33,7 +33,7 @@
 #define SHM_PATH   "/dev/shm"
 #define SHM_BYTES  (64 << 20) /* as in Docker */
 
-_Static_assert(TMPFS_MAX + 3 <= FS_MOUNTS_MAX - FS_MOUNTS, "/dev, and two more in a pod");
+static_assert(TMPFS_MAX + 3 <= FS_MOUNTS_MAX - FS_MOUNTS, "/dev, and two more in a pod");
 
 struct table {
     struct process *process;
@@ -590,7 +590,7 @@ static void add_mounts(struct table *table, const struct pack *image)
 
 /* ---------------------------------------------------------------------------------------- files */
 
-static _Noreturn void fail(struct process *process, const char *path, int error)
+[[noreturn]] static void fail(struct process *process, const char *path, int error)
 {
     char what[320];
     (void)snprintf(what, sizeof(what), "cannot mount %.256s", path);

@@ -71,7 +71,7 @@ static void check_host(struct process *process)
         program_reach_file_limit(process->env);
     }
     if (shm->lacks_pages || shm->lacks_workers) {
-        _Static_assert(SHM_PAGES * (uint64_t)SHM_PAGE == 256 << 20, "the message states the limit");
+        static_assert(SHM_PAGES * (uint64_t)SHM_PAGE == 256 << 20, "the message states the limit");
         program_reach_io_limit(
             process->env, shm->lacks_pages
                               ? "the sockets and pipes of a node held 256 MiB of unread data"
@@ -137,7 +137,7 @@ static void reap(struct process *process, pid_t pid)
 static void read_last_output(struct process *process);
 
 /* Ends the run in the middle of a turn, or before its outbox is read. */
-_Noreturn static void cut_run(struct process *process)
+[[noreturn]] static void cut_run(struct process *process)
 {
     if (__atomic_load_n(&process->shm->holder, __ATOMIC_SEQ_CST) != SHM_THREADS) {
         kill(-process->pid, SIGKILL);

@@ -15,9 +15,9 @@
 
 #define OVERDUE_NS (100 * NS_PER_MS) /* a CPU quota can also stop a thread for this long */
 
-_Static_assert(SHM_CODE_NAME == SPEC_CODE_FILE_SIZE, "a place has the same name on both sides");
-_Static_assert(SHM_PAUSE_OTHERS == PAUSES_OTHERS, "the log keeps all threads of a record");
-_Static_assert(SHM_PLACES >= OPERATOR_PLACES_MAX, "the places of a node fit");
+static_assert(SHM_CODE_NAME == SPEC_CODE_FILE_SIZE, "a place has the same name on both sides");
+static_assert(SHM_PAUSE_OTHERS == PAUSES_OTHERS, "the log keeps all threads of a record");
+static_assert(SHM_PLACES >= OPERATOR_PLACES_MAX, "the places of a node fit");
 
 void stalls_load(struct process *process)
 {

@@ -7,7 +7,6 @@
 
 #include "sim/process/shm/shm_base.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -26,7 +26,7 @@ void loader_begin(long *stack);
 /* Installs the seccomp filter, and maps the program, its dynamic linker and its stack. */
 void loader_load(void);
 /* Exits. squall reports the cause as a host error. */
-_Noreturn void loader_fail(enum start_failure cause);
+[[noreturn]] void loader_fail(enum start_failure cause);
 /* Appends to the message that squall shows with the cause. Only its last line is kept, because
  * warnings may precede an error. */
 void loader_explain(const char *text, size_t size);

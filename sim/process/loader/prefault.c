@@ -5,7 +5,6 @@
 #include "sim/process/shm/shm_layout.h"
 
 #include <linux/mman.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define HUGE_BYTES    (2L << 20)

@@ -14,7 +14,6 @@
 #include "sim/process/shm/shm_base.h"
 #include "sim/process/shm/shm_layout.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SPACE_RANGES       65536                /* more than Linux's default limit on mappings */

@@ -559,8 +559,8 @@ static bool is_proven(struct process *process)
 }
 
 /* Crashes the node. The message is `subject` and `phrase`. */
-static _Noreturn void fail_client(struct process *process, const char *subject, const char *phrase,
-                                  const char *refusal)
+[[noreturn]] static void fail_client(struct process *process, const char *subject,
+                                     const char *phrase, const char *refusal)
 {
     char text[704];
     (void)snprintf(text, sizeof(text), "%s %s", subject, phrase);

@@ -4,7 +4,6 @@
 #ifndef SQUALL_PROCESS_PROTOCOL_RESP_H
 #define SQUALL_PROCESS_PROTOCOL_RESP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

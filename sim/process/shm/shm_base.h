@@ -6,7 +6,6 @@
 
 #include "sim/host/fs/credentials.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -22,6 +21,6 @@
     (__builtin_expect(!!(condition), 1) ? (void)0                                                  \
                                         : shm_assert_failed(#condition, __FILE__, __LINE__))
 /* squall and the loader each define it. */
-_Noreturn void shm_assert_failed(const char *condition, const char *file, uint32_t line);
+[[noreturn]] void shm_assert_failed(const char *condition, const char *file, uint32_t line);
 
 #endif

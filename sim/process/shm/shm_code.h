@@ -6,7 +6,6 @@
 #ifndef SQUALL_PROCESS_SHM_CODE_H
 #define SQUALL_PROCESS_SHM_CODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SHM_CODES     256 /* further files get no breakpoints */

@@ -5,7 +5,6 @@
 #ifndef SQUALL_PROCESS_SHM_CONTAINER_H
 #define SQUALL_PROCESS_SHM_CONTAINER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CONTAINER_PID       1

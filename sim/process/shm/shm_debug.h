@@ -6,7 +6,6 @@
 #ifndef SQUALL_PROCESS_SHM_DEBUG_H
 #define SQUALL_PROCESS_SHM_DEBUG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum shm_report_kind {

@@ -6,7 +6,6 @@
 #ifndef SQUALL_PROCESS_SHM_ENTRY_H
 #define SQUALL_PROCESS_SHM_ENTRY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* How a thread last entered the node's kernel. It determines the layout of the saved registers. */

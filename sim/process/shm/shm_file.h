@@ -22,7 +22,7 @@ struct shm_disk {
     char path[FS_PATH_SIZE];
     char other_path[FS_PATH_SIZE];
     char rest[FS_PATH_SIZE];
-    _Alignas(8) uint8_t data[SHM_CHUNK];
+    alignas(8) uint8_t data[SHM_CHUNK];
 };
 
 /* The working directory and umask of a process. */

@@ -8,7 +8,6 @@
 #define SQUALL_PROCESS_SHM_FUNCTIONS_H
 
 #include <elf.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #include "sim/host/fs/credentials.h"
 #include "sim/process/shm/shm_layout.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -10,7 +10,6 @@
 #ifndef SQUALL_PROCESS_SHM_MEMORY_H
 #define SQUALL_PROCESS_SHM_MEMORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SHM_OWN_BYTES         (UINT64_C(1) << 20) /* that squall's code touches in each process */

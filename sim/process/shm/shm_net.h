@@ -286,7 +286,7 @@ struct shm_net {
     struct shm_socket socket[SHM_SOCKETS];
     uint8_t datagram[SHM_IPV6_MAX]; /* the one that a thread is sending */
     struct shm_page page[SHM_PAGES];
-    _Alignas(SHM_PAGE) uint8_t data[SHM_PAGES][SHM_PAGE];
+    alignas(SHM_PAGE) uint8_t data[SHM_PAGES][SHM_PAGE];
 };
 
 #endif

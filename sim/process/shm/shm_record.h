@@ -5,7 +5,6 @@
 #ifndef SQUALL_PROCESS_SHM_RECORD_H
 #define SQUALL_PROCESS_SHM_RECORD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The first kind of each area. */
@@ -229,8 +228,8 @@ struct shm_record {
     };
 };
 
-_Static_assert(sizeof(struct shm_record) == 24,
-               "another size changes when the outbox is full, and so the digests");
+static_assert(sizeof(struct shm_record) == 24,
+              "another size changes when the outbox is full, and so the digests");
 
 /* An intercepted system call, for the detailed trace. */
 struct shm_call {

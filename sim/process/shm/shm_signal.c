@@ -4,6 +4,8 @@
  * empty, so pending sets are computed from it. */
 #include "sim/process/shm/shm_signal.h"
 
+#include <stdckdint.h>
+
 #define STOP_SIGNALS                                                                               \
     (SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU))
 #define QUIET_SIGNALS                                                                              \
@@ -303,8 +305,8 @@ static void expire(struct shm *shm, struct shm_signal_timer *timer, int64_t now_
     const int64_t missed =
         timer->interval_ns > 0 ? (now_ns - timer->next_ns) / timer->interval_ns : 0;
     if (timer->interval_ns == 0 ||
-        __builtin_add_overflow(timer->next_ns + missed * timer->interval_ns, timer->interval_ns,
-                               &timer->next_ns)) {
+        ckd_add(&timer->next_ns, timer->next_ns + missed * timer->interval_ns,
+                timer->interval_ns)) {
         timer->next_ns = SHM_NEVER;
     }
     siginfo_t *pending = pending_signal_of(shm, timer);

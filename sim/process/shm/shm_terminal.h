@@ -5,7 +5,6 @@
 #ifndef SQUALL_PROCESS_SHM_TERMINAL_H
 #define SQUALL_PROCESS_SHM_TERMINAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The `stream` of a RECORD_OUTPUT whose data is a new struct shm_terminal_modes. */

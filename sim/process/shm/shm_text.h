@@ -4,7 +4,6 @@
 #ifndef SQUALL_PROCESS_SHM_TEXT_H
 #define SQUALL_PROCESS_SHM_TEXT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

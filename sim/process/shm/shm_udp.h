@@ -34,8 +34,8 @@ struct shm_datagram_ipv6 {
     uint32_t padding;
 };
 
-_Static_assert(sizeof(struct shm_datagram) == 28, "the IP and UDP headers have 28 bytes");
-_Static_assert(sizeof(struct shm_datagram_ipv6) == 20, "an IPv6 header has 20 more bytes");
+static_assert(sizeof(struct shm_datagram) == 28, "the IP and UDP headers have 28 bytes");
+static_assert(sizeof(struct shm_datagram_ipv6) == 20, "an IPv6 header has 20 more bytes");
 
 /* It precedes each payload in the receive queue and the error queue of a socket. */
 struct shm_udp_entry {

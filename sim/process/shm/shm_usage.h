@@ -7,7 +7,6 @@
 
 #include "sim/process/shm/shm_base.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LOAD_SHIFT    11 /* the binary places of a load average, as in Linux */

@@ -5,7 +5,6 @@
 #ifndef SQUALL_PROCESS_SYSCALL_LEGACY_H
 #define SQUALL_PROCESS_SYSCALL_LEGACY_H
 
-#include <stdbool.h>
 #include <sys/syscall.h>
 
 #ifdef __NR_open

@@ -59,7 +59,7 @@ static void write_line(long file, const char *data, size_t size)
     write_all(file, chunk, used);
 }
 
-static _Noreturn void leave(int status)
+[[noreturn]] static void leave(int status)
 {
     for (;;) {
         CALL(SYS_exit_group, status);

@@ -8,7 +8,6 @@
 #ifndef SQUALL_PROCESS_VOIDSTAR_H
 #define SQUALL_PROCESS_VOIDSTAR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -26,7 +25,7 @@ bool fuzz_coin_flip(void);
 void fuzz_info_message(const char *message);
 void fuzz_error_message(const char *message);
 void fuzz_set_source_name(const char *name);
-_Noreturn void fuzz_exit(int status);
+[[noreturn]] void fuzz_exit(int status);
 
 /* Coverage does not guide squall, so these ask the program not to report an edge again.
  * init_coverage_module returns the number of the module's first edge. */

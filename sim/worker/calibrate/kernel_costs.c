@@ -132,7 +132,7 @@ static double time_connections(struct bench *bench)
 
 /* ------------------------------------------------------------------------------------ messages */
 
-static _Noreturn void echo(struct bench *bench)
+[[noreturn]] static void echo(struct bench *bench)
 {
     struct epoll_event events[CONNECTIONS];
     const int epoll = epoll_create1(0);

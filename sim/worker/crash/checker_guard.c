@@ -38,7 +38,7 @@ bool checker_guard_is_running(void)
     return running != NULL;
 }
 
-_Noreturn void checker_guard_end(const char *how)
+[[noreturn]] void checker_guard_end(const char *how)
 {
     ASSERT(running != NULL);
     snprintf(running->how, running->size, "%s", how);

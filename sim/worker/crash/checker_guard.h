@@ -5,7 +5,6 @@
 #ifndef SQUALL_WORKER_CHECKER_GUARD_H
 #define SQUALL_WORKER_CHECKER_GUARD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Calls the guest outside all nodes, even while a node's code is waiting. Returns false if it
@@ -15,6 +14,6 @@ bool checker_guard_call(void (*call)(void *argument), void *argument, char *how,
 /* For fatal_signal.h: true while a guest is running. */
 bool checker_guard_is_running(void);
 /* Aborts the running guest. */
-_Noreturn void checker_guard_end(const char *how);
+[[noreturn]] void checker_guard_end(const char *how);
 
 #endif

@@ -63,13 +63,13 @@ static void describe(const struct scene *scene, uint32_t count, char *text, size
     }
 }
 
-#if defined(__x86_64__)
+#ifdef __x86_64__
 #define PLACE(context) ((uintptr_t)(context)->uc_mcontext.gregs[REG_RIP])
 /* After a call to an invalid address, the return address is on top of the stack. */
 #define CALLER(context) (*(void **)(context)->uc_mcontext.gregs[REG_RSP])
 /* Is the instruction before a return address a call of a named function, also through the GOT? */
 #define FOLLOWS_DIRECT_CALL(code) ((code)[-5] == 0xe8 || ((code)[-6] == 0xff && (code)[-5] == 0x15))
-#elif defined(__aarch64__)
+#elifdef __aarch64__
 #define PLACE(context)            ((uintptr_t)(context)->uc_mcontext.pc)
 #define CALLER(context)           ((void *)(context)->uc_mcontext.regs[30])
 #define FOLLOWS_DIRECT_CALL(code) (((code)[-1] & 0xfc) == 0x94)
@@ -117,8 +117,8 @@ static void look(struct scene *scene, const ucontext_t *context, bool has_said)
 }
 
 /* `crash` lacks only the frames. */
-static _Noreturn void end_node(struct node *node, struct signature_crash crash, const char *what,
-                               const struct scene *scene)
+[[noreturn]] static void end_node(struct node *node, struct signature_crash crash, const char *what,
+                                  const struct scene *scene)
 {
     char frames[320];
     char text[480];
@@ -148,8 +148,8 @@ static void copy_expression(const struct node *node, char expression[ASSERTION_B
     }
 }
 
-static _Noreturn void crash_node(struct node *node, int number, bool has_overflowed,
-                                 const struct scene *scene)
+[[noreturn]] static void crash_node(struct node *node, int number, bool has_overflowed,
+                                    const struct scene *scene)
 {
     char check[32];
     char what[160];
@@ -176,7 +176,7 @@ static _Noreturn void crash_node(struct node *node, int number, bool has_overflo
 
 /* Leaves the handler and the checker permanently. Its callers are omitted, because some may belong
  * to a node that waits for it. */
-static _Noreturn void end_guest(const char *what, const struct scene *scene)
+[[noreturn]] static void end_guest(const char *what, const struct scene *scene)
 {
     char frame[320];
     char how[480];
@@ -189,7 +189,7 @@ static _Noreturn void end_guest(const char *what, const struct scene *scene)
 }
 
 /* A plugin can crash squall with an invalid argument, so a plugin that has called is named. */
-static _Noreturn void report_bug(int number, const struct scene *scene)
+[[noreturn]] static void report_bug(int number, const struct scene *scene)
 {
     const char *function = scene->is_squall ? scene->own.function : "an unknown function";
     (void)node_step_aside(); /* file calls must reach the host, not the node's disk */

@@ -6,7 +6,6 @@
 #ifndef SQUALL_WORKER_FATAL_SIGNAL_H
 #define SQUALL_WORKER_FATAL_SIGNAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Installs the handlers permanently. Returns false with a sanitizer. A crash in squall's own code

@@ -5,7 +5,6 @@
 #ifndef SQUALL_WORKER_SYMBOL_H
 #define SQUALL_WORKER_SYMBOL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum symbol_owner {

@@ -9,7 +9,6 @@
 #include "sim/base/outfile.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -456,7 +456,7 @@ static void try_second_boot(struct node *node, const struct run_spec *spec, bool
     }
 }
 
-static _Noreturn void run_child(struct node *node, const struct setup_draft *draft, int file)
+[[noreturn]] static void run_child(struct node *node, const struct setup_draft *draft, int file)
 {
     struct assert_context context = {print_context, &file, pass_host_error};
     struct world *world = node->world;

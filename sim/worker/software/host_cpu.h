@@ -7,8 +7,6 @@
 
 #include "sim/base/arena.h"
 
-#include <stdbool.h>
-
 /* Describes the first CPU of a text in the format of /proc/cpuinfo, as in "AuthenticAMD, AMD
  * EPYC 7763, family 25, model 1". NULL: the text names none. */
 const char *host_cpu_describe(const char *cpuinfo, struct arena *arena);

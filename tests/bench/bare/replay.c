@@ -768,6 +768,7 @@ int main(int argc, char **argv)
     rewind(file);
     void *tape = malloc(size);
     if (tape == NULL || fread(tape, 1, size, file) != size || fclose(file) != 0) {
+        free(tape);
         fprintf(stderr, "bare: %s cannot be read\n", argv[1]);
         return 2;
     }

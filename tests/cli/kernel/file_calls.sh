@@ -9,7 +9,7 @@
 . "$(dirname "$0")/../lib.sh"
 
 plugin -o calls.so -D_GNU_SOURCE -DPLUGIN "$root/tests/plugins/file_calls.c"
-${CC:-cc} -std=c17 -D_GNU_SOURCE -o calls "$root/tests/plugins/file_calls.c" || exit 2
+${CC:-cc} -std=c23 -D_GNU_SOURCE -o calls "$root/tests/plugins/file_calls.c" || exit 2
 
 # run_calls SYSTEM
 run_calls()

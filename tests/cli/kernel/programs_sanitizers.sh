@@ -118,7 +118,7 @@ else
 fi
 
 # ------------------------------------------------------------------------------------------- other runtimes
-if command -v clang >/dev/null && clang -g -pthread -fsanitize=address,undefined -o linked bugs.c; then
+if command -v clang-22 >/dev/null && clang-22 -g -pthread -fsanitize=address,undefined -o linked bugs.c; then
     expect_outcome 0 "$leaks" -- job ./linked
     expect 1 "$overflow:26" -- job './linked, overflow'
 else

@@ -3,7 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
-${CC:-cc} -std=c17 -O1 -D_GNU_SOURCE -o takeover "$root/tests/process/takeover.c" || exit 2
+${CC:-cc} -std=c23 -O1 -D_GNU_SOURCE -o takeover "$root/tests/process/takeover.c" || exit 2
 cat >takeover.yaml <<'END'
 squall: 2
 name: takeover

@@ -28,7 +28,7 @@
 #define VECTOR_BYTES  sizeof(((debug_floating *)NULL)->vectors)
 #define STATUS_BYTES  offsetof(debug_floating, vectors)
 
-_Static_assert(GENERAL_BYTES + VECTOR_BYTES + STATUS_BYTES == DEBUG_REGISTER_BYTES, "as in gdb");
+static_assert(GENERAL_BYTES + VECTOR_BYTES + STATUS_BYTES == DEBUG_REGISTER_BYTES, "as in gdb");
 
 /* The kernel's struct user_hwdebug_state, whose header conflicts with those of libc. */
 struct watch_state {

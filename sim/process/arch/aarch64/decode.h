@@ -5,7 +5,6 @@
 #ifndef SQUALL_PROCESS_ARCH_AARCH64_DECODE_H
 #define SQUALL_PROCESS_ARCH_AARCH64_DECODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define DECODE_FRAME 29 /* numbers of registers */

@@ -5,8 +5,8 @@
 #include "sim/process/arch/aarch64/saved.h"
 #include "sim/process/arch/arch.h"
 
-_Static_assert(sizeof(struct arm_called) == 112, "arch_call_on_stack repeats the layout");
-_Static_assert(SYS_rt_sigreturn == 139 && SYS_clone == 220, "the code repeats the numbers");
+static_assert(sizeof(struct arm_called) == 112, "arch_call_on_stack repeats the layout");
+static_assert(SYS_rt_sigreturn == 139 && SYS_clone == 220, "the code repeats the numbers");
 
 uintptr_t arch_call_stack;
 

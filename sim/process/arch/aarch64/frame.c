@@ -20,9 +20,9 @@ struct frame {
     uint64_t record[2]; /* x29 and x30, for unwinders that follow frame pointers */
 };
 
-_Static_assert(offsetof(struct frame, context.machine.regs) == 312, "the table below repeats it");
-_Static_assert(offsetof(struct arch_context, machine) == offsetof(ucontext_t, uc_mcontext),
-               "a context has the kernel's layout");
+static_assert(offsetof(struct frame, context.machine.regs) == 312, "the table below repeats it");
+static_assert(offsetof(struct arch_context, machine) == offsetof(ucontext_t, uc_mcontext),
+              "a context has the kernel's layout");
 
 /* Linux has this code in its vDSO. A program's unwinder has no tables for the loader, and knows a
  * signal frame by these two instructions. squall's unwinder uses the table, in which the registers

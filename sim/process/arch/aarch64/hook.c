@@ -6,7 +6,7 @@
 
 #define STUB_BYTES 8
 
-_Static_assert(ARCH_HOOKS == 48, "the code repeats the number");
+static_assert(ARCH_HOOKS == 48, "the code repeats the number");
 
 arch_hook_function *arch_hook;
 

@@ -9,7 +9,6 @@
 #include <elf.h>
 #include <linux/audit.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <ucontext.h>
 
 #define ARCH_NAME         "aarch64" /* as in uname(2) */
@@ -47,7 +46,7 @@
 #define ARCH_SET_JUMP   arm_set_jump
 #define ARCH_LONG_JUMP  arm_long_jump
 __attribute__((returns_twice)) int arm_set_jump(void **buffer);
-_Noreturn void arm_long_jump(void **buffer, int value);
+[[noreturn]] void arm_long_jump(void **buffer, int value);
 
 struct arch_bases {
     long tpidr;
@@ -153,9 +152,9 @@ static inline void arch_publish_code(const void *code, size_t size)
     __asm__ volatile("dsb ish; isb" : : : "memory");
 }
 
-_Noreturn void arm_enter_program(void *stack, uint64_t entry);
+[[noreturn]] void arm_enter_program(void *stack, uint64_t entry);
 
-_Noreturn static inline void arch_enter_program(void *stack, uint64_t entry)
+[[noreturn]] static inline void arch_enter_program(void *stack, uint64_t entry)
 {
     arm_enter_program(stack, entry);
 }

@@ -17,10 +17,10 @@
 #define MOVE_WORD 0x52800000U /* movz wN, #constant */
 #define RETURN    0xd65f03c0U
 
-_Static_assert(sizeof(struct user_regs_struct) <= REGISTERS_SAVED_MAX, "it is the largest layout");
-_Static_assert(offsetof(mcontext_t, pstate) - offsetof(mcontext_t, regs) ==
-                   offsetof(struct user_regs_struct, pstate),
-               "a context contains the same layout");
+static_assert(sizeof(struct user_regs_struct) <= REGISTERS_SAVED_MAX, "it is the largest layout");
+static_assert(offsetof(mcontext_t, pstate) - offsetof(mcontext_t, regs) ==
+                  offsetof(struct user_regs_struct, pstate),
+              "a context contains the same layout");
 
 struct registers_place registers_locate(const struct shm_entry *entry)
 {

@@ -13,7 +13,7 @@ struct suspended {
     uint64_t fpcr;
     uint64_t fpsr;
 };
-_Static_assert(sizeof(struct suspended) == 176, "arch_switch repeats the layout");
+static_assert(sizeof(struct suspended) == 176, "arch_switch repeats the layout");
 
 __asm__(".pushsection .text\n"
         "function arch_switch\n"

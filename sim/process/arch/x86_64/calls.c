@@ -62,6 +62,7 @@ void arch_copy_block(const uint8_t *code, mcontext_t *machine, uint64_t size)
     for (uint64_t done = 0; done < size; done += element) {
         greg_t to = registers[REG_RDI];
         greg_t from = registers[REG_RSI];
+        /* NOLINTNEXTLINE(bugprone-branch-clone): the instructions differ */
         if (element == 1) {
             __asm__ volatile("movsb" : "+D"(to), "+S"(from) : : "memory");
         } else if (element == 4) {

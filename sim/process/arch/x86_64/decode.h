@@ -4,7 +4,6 @@
 #ifndef SQUALL_PROCESS_ARCH_X86_64_DECODE_H
 #define SQUALL_PROCESS_ARCH_X86_64_DECODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

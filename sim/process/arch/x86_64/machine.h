@@ -9,7 +9,6 @@
 #include <elf.h>
 #include <linux/audit.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <ucontext.h>
 
 #define ARCH_NAME         "x86_64" /* as in uname(2) */
@@ -135,7 +134,7 @@ static inline void arch_publish_code(const void *code, size_t size)
     (void)code, (void)size;
 }
 
-_Noreturn static inline void arch_enter_program(void *stack, uint64_t entry)
+[[noreturn]] static inline void arch_enter_program(void *stack, uint64_t entry)
 {
     __asm__ volatile("mov %%rdi, %%rsp; xor %%eax, %%eax; xor %%ecx, %%ecx\n"
                      "xor %%edi, %%edi; xor %%edx, %%edx; xor %%ebx, %%ebx; xor %%ebp, %%ebp\n"

@@ -25,7 +25,7 @@ struct called {
     uint64_t r15, r14, r13, r12, rbx, rbp, rsp, rip;
 };
 
-_Static_assert(sizeof(mcontext_t) <= REGISTERS_SAVED_MAX, "a context is the largest layout");
+static_assert(sizeof(mcontext_t) <= REGISTERS_SAVED_MAX, "a context is the largest layout");
 
 struct registers_place registers_locate(const struct shm_entry *entry)
 {

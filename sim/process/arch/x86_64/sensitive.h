@@ -12,7 +12,6 @@
 #ifndef SQUALL_PROCESS_ARCH_X86_64_SENSITIVE_H
 #define SQUALL_PROCESS_ARCH_X86_64_SENSITIVE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define X86_ESCAPE       0x0f

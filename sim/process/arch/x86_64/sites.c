@@ -27,7 +27,7 @@
 #define RSP        4
 #define RBP        5
 
-_Static_assert(ARCH_WALK_BYTES >= DECODE_READ_MAX, "the decoder stays within the bytes");
+static_assert(ARCH_WALK_BYTES >= DECODE_READ_MAX, "the decoder stays within the bytes");
 
 /* The base register of a memory operand, or -1. It is only a guess for VEX and EVEX. */
 static int base_of(const uint8_t *code, struct instruction instruction)

@@ -84,7 +84,7 @@ void *arch_prepare(struct arch_start *start)
 /* A patched call has not saved these registers, and the next thread may change them. */
 __attribute__((noinline)) static uint32_t switch_vectors(void **own, void *other, uint32_t value)
 {
-    _Alignas(64) uint8_t saved[VECTOR_BYTES];
+    alignas(64) uint8_t saved[VECTOR_BYTES];
     memset(saved + HEADER_AT, 0, HEADER_BYTES);
     __asm__ volatile("xsave64 %0" : "+m"(saved) : "a"(VECTOR_STATE), "d"(0));
     value = context_swap(own, other, value);

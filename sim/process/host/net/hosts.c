@@ -17,8 +17,8 @@
 
 #include <errno.h>
 
-_Static_assert(SHM_VIRTUAL == ARP_ADDRESSES, "the table has room for every virtual address");
-_Static_assert(SHM_SERVICES > SPEC_SERVICES_MAX, "it also has room for the API server");
+static_assert(SHM_VIRTUAL == ARP_ADDRESSES, "the table has room for every virtual address");
+static_assert(SHM_SERVICES > SPEC_SERVICES_MAX, "it also has room for the API server");
 
 static uint32_t add_text(struct process *process, const char *text)
 {

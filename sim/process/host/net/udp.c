@@ -13,8 +13,8 @@
 #include <netinet/udp.h>
 #include <stdio.h>
 
-_Static_assert(sizeof(struct shm_datagram) + SHM_UDP_QUOTED == KERNEL_RETURNED_MAX,
-               "a returned datagram has all that the error queue keeps");
+static_assert(sizeof(struct shm_datagram) + SHM_UDP_QUOTED == KERNEL_RETURNED_MAX,
+              "a returned datagram has all that the error queue keeps");
 
 static struct shm_datagram header_of(const void *data, size_t size)
 {

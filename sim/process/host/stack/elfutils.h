@@ -8,7 +8,6 @@
 #define SQUALL_PROCESS_ELFUTILS_H
 
 #include <elfutils/libdwfl.h>
-#include <stdbool.h>
 
 #define ELFUTILS_FUNCTIONS(X)                                                                      \
     X(dwarf_addrdie)                                                                               \
@@ -48,7 +47,7 @@
     X(elf_version)
 
 extern struct elfutils {
-#define ELFUTILS_MEMBER(name) __typeof__(name) *(name);
+#define ELFUTILS_MEMBER(name) typeof(name) *(name);
     ELFUTILS_FUNCTIONS(ELFUTILS_MEMBER)
 #undef ELFUTILS_MEMBER
 } elfutils;

@@ -7,7 +7,6 @@
 
 #include "sim/process/host/stack/file_bytes.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -37,7 +37,7 @@ struct async_tables {
     struct async_context context[CONTEXTS];
     struct async_request request[REQUESTS];
 };
-_Static_assert(sizeof(struct async_tables) <= POOL_OFFSET, "the tables must fit");
+static_assert(sizeof(struct async_tables) <= POOL_OFFSET, "the tables must fit");
 
 static struct async_tables *tables(void)
 {

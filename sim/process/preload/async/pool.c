@@ -18,7 +18,7 @@ struct pool {
     struct pool_node node[NODES];
     uint8_t bytes[(PAGES + 1) * PAGE_BYTES]; /* the pages start at the first boundary */
 };
-_Static_assert(POOL_OFFSET + sizeof(struct pool) <= SHM_ASYNC_BYTES, "the pool must fit");
+static_assert(POOL_OFFSET + sizeof(struct pool) <= SHM_ASYNC_BYTES, "the pool must fit");
 
 static struct pool *pool(void)
 {

@@ -5,6 +5,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/poll_report.h"
 
+#include <stdckdint.h>
 #include <sys/poll.h>
 
 #define POLL_ALWAYS  (POLLERR | POLLHUP | POLLRDHUP)
@@ -109,9 +110,8 @@ long uring_start_timeout(struct async_request *request)
     int64_t due_ns = 0;
     request->uring.is_started = true;
     request->uring.is_timing = true;
-    return async_schedule(request, __builtin_add_overflow(from_ns, request->uring.time_ns, &due_ns)
-                                       ? SHM_NEVER
-                                       : due_ns);
+    return async_schedule(request,
+                          ckd_add(&due_ns, from_ns, request->uring.time_ns) ? SHM_NEVER : due_ns);
 }
 
 /* It runs once to start its clock, and again when that expires. */

@@ -4,8 +4,6 @@
 #ifndef SQUALL_PRELOAD_ADVICE_H
 #define SQUALL_PRELOAD_ADVICE_H
 
-#include <stdbool.h>
-
 /* Handles the call without blocking. False: the advice needs a look at each mapping. */
 bool advice_handle(const long *arg, long *result);
 

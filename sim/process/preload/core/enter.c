@@ -26,7 +26,7 @@
 static bool is_required;
 
 /* Exits with a message. If the node is of no use without this process, squall ends the run. */
-_Noreturn static void fail(int status, const char *const *parts)
+[[noreturn]] static void fail(int status, const char *const *parts)
 {
     char text[sizeof(shm->container.failure)];
     size_t size = 0;
@@ -193,7 +193,7 @@ static void add_group(struct privileges *list, uint32_t group)
     if (group == NO_ID || privileges_have_group(list, group)) {
         return;
     }
-    _Static_assert(GROUPS_MAX == 64, "the message states the limit");
+    static_assert(GROUPS_MAX == 64, "the message states the limit");
     if (list->group_count == GROUPS_MAX) {
         FAIL(CANNOT_EXECUTE, "the user has more than 64 groups, which squall does not simulate");
     }
@@ -311,7 +311,7 @@ static const char *search(const char *name, const char *directories, char path[P
     }
 }
 
-_Noreturn static void execute(char **words, char **variables)
+[[noreturn]] static void execute(char **words, char **variables)
 {
     char buffer[PROGRAM_PATH];
     const char *directories = *find_variable(variables, "PATH=") + strlen("PATH=");

@@ -17,7 +17,7 @@
 #define STATUS_FLAGS     (O_APPEND | O_NONBLOCK | O_ASYNC | O_DIRECT | O_NOATIME)
 #define ANONYMOUS_DEVICE 15
 
-_Static_assert(SHM_DESCRIPTIONS <= UINT16_MAX, "a descriptor holds the index in 16 bits");
+static_assert(SHM_DESCRIPTIONS <= UINT16_MAX, "a descriptor holds the index in 16 bits");
 
 static const struct fd_ops *const kinds[FD_KIND_COUNT] = {
 #define FD_KIND(name, ops) [FD_##name] = &(ops),

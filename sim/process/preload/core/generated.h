@@ -8,7 +8,6 @@
 #define SQUALL_PRELOAD_GENERATED_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <ucontext.h>
 

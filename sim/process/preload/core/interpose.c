@@ -79,7 +79,7 @@ static const struct {
 };
 
 #define HOOKED_COUNT (sizeof(hooked) / sizeof(hooked[0]))
-_Static_assert(HOOKED_COUNT <= ARCH_HOOKS, "each needs a stub");
+static_assert(HOOKED_COUNT <= ARCH_HOOKS, "each needs a stub");
 
 struct interpose_found interpose_found;
 static uintptr_t originals[WRAPPED_COUNT + HOOKED_COUNT];

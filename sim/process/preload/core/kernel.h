@@ -126,7 +126,7 @@ void scheduler_request_sample(void);
 /* Passes the turn on from a process whose slots are free. */
 void scheduler_leave(bool to_squall);
 /* The same for one thread. `sibling` is another thread of its process. */
-_Noreturn void scheduler_leave_thread(uint32_t sibling);
+[[noreturn]] void scheduler_leave_thread(uint32_t sibling);
 
 /* ----------------------------------------------------------------------------------- compute.c */
 
@@ -261,7 +261,7 @@ bool credentials_may_exec(uint32_t capabilities);
 /* -------------------------------------------------------------------------------------- others */
 
 /* Runs instead of a program if squall has started the process in an image (enter.c). */
-_Noreturn void container_enter(void);
+[[noreturn]] void container_enter(void);
 /* The last execve(2) has failed because the file is for another architecture. */
 extern bool exec_is_foreign;
 /* This process exits because the image has no such program that can run. */
@@ -284,11 +284,11 @@ void task_free_thread(uint32_t slot);
 /* Starts a worker in a free slot: a thread of this process that runs only `run`, inside the node's
  * kernel. It receives no signals, and ends with task_end_worker or with its process. */
 void task_start_worker(uint32_t slot, void (*run)(void));
-_Noreturn void task_end_worker(void);
+[[noreturn]] void task_end_worker(void);
 /* A name that is too long is cut. */
 void task_set_name(struct shm_thread *thread, const char *name);
 /* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
-_Noreturn void task_end(int event, int status);
+[[noreturn]] void task_end(int event, int status);
 /* The index of the process with this pid, or with a thread of this tid. 0 means the caller.
  * SHM_PROCESSES: there is none. */
 uint32_t task_find_process(long id);

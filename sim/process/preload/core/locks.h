@@ -5,7 +5,6 @@
 #ifndef SQUALL_PRELOAD_LOCKS_H
 #define SQUALL_PRELOAD_LOCKS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* True if the process pays its measured time in locks_on_call. */

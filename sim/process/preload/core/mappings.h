@@ -4,7 +4,6 @@
 #ifndef SQUALL_PRELOAD_MAPPINGS_H
 #define SQUALL_PRELOAD_MAPPINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef SQUALL_PRELOAD_MISORDER_H
 #define SQUALL_PRELOAD_MISORDER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* One payment. */

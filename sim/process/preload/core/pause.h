@@ -10,7 +10,6 @@
 #define SQUALL_PRELOAD_PAUSE_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <ucontext.h>
 

@@ -7,6 +7,7 @@
 #include "sim/process/preload/core/poll_report.h"
 
 #include <fcntl.h>
+#include <stdckdint.h>
 #include <sys/poll.h>
 #include <sys/time.h>
 
@@ -219,7 +220,7 @@ long sys_select(const long *arg)
     }
     const long us_per_s = NS_PER_S / NS_PER_US;
     struct timespec left = {0, timeout->tv_usec % us_per_s * NS_PER_US};
-    if (__builtin_add_overflow(timeout->tv_sec, timeout->tv_usec / us_per_s, &left.tv_sec)) {
+    if (ckd_add(&left.tv_sec, timeout->tv_sec, timeout->tv_usec / us_per_s)) {
         return -EINVAL;
     }
     const long result = select_sets(arg, &left);

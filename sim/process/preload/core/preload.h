@@ -18,6 +18,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <stdckdint.h>
 #include <stddef.h>
 #include <sys/uio.h>
 #include <time.h>
@@ -172,9 +173,8 @@ static inline bool time_is_valid(const struct timespec *time)
 static inline int64_t time_add(int64_t from_ns, const struct timespec *time)
 {
     int64_t sum = 0;
-    const bool overflows = __builtin_mul_overflow(time->tv_sec, NS_PER_S, &sum) ||
-                           __builtin_add_overflow(sum, time->tv_nsec, &sum) ||
-                           __builtin_add_overflow(sum, from_ns, &sum);
+    const bool overflows = ckd_mul(&sum, time->tv_sec, NS_PER_S) ||
+                           ckd_add(&sum, sum, time->tv_nsec) || ckd_add(&sum, sum, from_ns);
     return overflows ? SHM_NEVER : sum;
 }
 

@@ -6,7 +6,6 @@
 #ifndef SQUALL_PRELOAD_SLICE_H
 #define SQUALL_PRELOAD_SLICE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct loop;

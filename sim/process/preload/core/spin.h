@@ -10,7 +10,6 @@
 #define SQUALL_PRELOAD_SPIN_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <ucontext.h>
 
 /* Handles a sample of the running thread. Where steps are interpreted, it may sleep here. */

@@ -13,8 +13,8 @@
 #define SLOT_BYTES (2L << 20) /* of addresses, for one struct fs_stores */
 #define EVERYTHING ((struct fs_range){0, UINT64_MAX})
 
-_Static_assert(sizeof(struct fs_stores) <= SLOT_BYTES, "slots do not overlap");
-_Static_assert(STORES_ADDRESS + (FS_GUARDS * SLOT_BYTES) <= OWN_MAPPINGS_START, "slots fit");
+static_assert(sizeof(struct fs_stores) <= SLOT_BYTES, "slots do not overlap");
+static_assert(STORES_ADDRESS + (FS_GUARDS * SLOT_BYTES) <= OWN_MAPPINGS_START, "slots fit");
 
 static struct fs_guards guards;
 

@@ -15,7 +15,7 @@
 #define PTY_MAJOR 136
 #define SPEED     38400 /* as that of a pty */
 
-_Static_assert(sizeof(struct shm_terminal_modes) == sizeof(struct termios), "the same layout");
+static_assert(sizeof(struct shm_terminal_modes) == sizeof(struct termios), "the same layout");
 
 void terminal_begin(uint32_t input)
 {

@@ -5,7 +5,6 @@
 #ifndef SQUALL_PRELOAD_UBSAN_H
 #define SQUALL_PRELOAD_UBSAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Sends a write of libubsan to the node's log. False: the current call comes from other code. */

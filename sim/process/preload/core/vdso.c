@@ -70,7 +70,7 @@ struct vdso {
     } names;
 };
 
-static _Alignas(PAGE_BYTES) struct vdso vdso = {
+static alignas(PAGE_BYTES) struct vdso vdso = {
     .header = {.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
                .e_type = ET_DYN,
                .e_machine = ARCH_ELF_MACHINE,

@@ -114,7 +114,7 @@ static long hand_over(long file, char name[FS_PATH_SIZE])
 /* Returns a real descriptor or -errno. `name` is overwritten. */
 static long open_linker(char name[PROGRAM_PATH])
 {
-    _Static_assert(PROGRAM_PATH >= FS_PATH_SIZE, "hand_over writes a path");
+    static_assert(PROGRAM_PATH >= FS_PATH_SIZE, "hand_over writes a path");
     struct stat status;
     const long file = open_program(name, 0, &status);
     if (file < 0) {

@@ -181,7 +181,7 @@ static uint64_t number_of(const struct stat *status)
             return entry->number;
         }
     }
-    _Static_assert(SHM_HOST_INODES < UINT16_MAX, "links and class sizes have 16 bits");
+    static_assert(SHM_HOST_INODES < UINT16_MAX, "links and class sizes have 16 bits");
     if (files->host_inodes == SHM_HOST_INODES) {
         return inode + (UINT16_MAX + UINT64_C(1)) * SHM_HOST_CLASSES;
     }

@@ -9,7 +9,7 @@
 
 #include <fcntl.h>
 
-_Static_assert(ROOTED_PATH_SIZE == FS_PATH_SIZE, "a result fits a caller's buffer");
+static_assert(ROOTED_PATH_SIZE == FS_PATH_SIZE, "a result fits a caller's buffer");
 
 static long read_link(void *context, const char *path, char *target, size_t size)
 {

@@ -9,7 +9,6 @@
 
 #include "sim/host/fs/fs_call.h"
 
-#include <stdbool.h>
 #include <sys/stat.h>
 
 /* The path for the host's kernel of a program's absolute path. It is `text` or `real`. `follows`

@@ -7,7 +7,7 @@
 
 #define ROOT_OF(mount) ((uint32_t)(mount) << FS_MOUNT_SHIFT)
 
-_Static_assert(MOUNTS - MOUNT_HOME == FS_MOUNTS, "each file system of squall has a mount");
+static_assert(MOUNTS - MOUNT_HOME == FS_MOUNTS, "each file system of squall has a mount");
 
 const struct mount mounts[MOUNTS] = {
     [MOUNT_DESCRIPTORS] = {.ops = &descriptor_mount_ops},

@@ -11,6 +11,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <stdckdint.h>
 #include <sys/statfs.h>
 #include <unistd.h>
 
@@ -29,8 +30,8 @@ struct entry {
     uint32_t short_file; /* of an open file: an index plus 1, or 0 for a memfd */
 };
 
-_Static_assert(sizeof(struct entry) <= sizeof(((struct shm_description *)0)->state),
-               "a description holds its entry");
+static_assert(sizeof(struct entry) <= sizeof(((struct shm_description *)0)->state),
+              "a description holds its entry");
 
 static bool is_directory(const struct entry *entry)
 {
@@ -441,7 +442,7 @@ static long seek_system(struct shm_description *description, int64_t offset, int
     const int64_t base = whence == SEEK_CUR   ? description->offset
                          : whence == SEEK_END ? status.st_size
                                               : 0;
-    if (whence > SEEK_END || __builtin_add_overflow(base, offset, &offset) || offset < 0) {
+    if (whence > SEEK_END || ckd_add(&offset, base, offset) || offset < 0) {
         return -EINVAL;
     }
     description->offset = offset;

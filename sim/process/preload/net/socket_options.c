@@ -111,7 +111,7 @@ static const struct integer_option {
     {SOL_IP, IP_MINTTL, 0, RANGE(0, 255)},
 };
 #define INTEGER_COUNT (sizeof(integers) / sizeof(integers[0]))
-_Static_assert(INTEGER_COUNT <= SOCKET_OPTIONS, "every option has a value");
+static_assert(INTEGER_COUNT <= SOCKET_OPTIONS, "every option has a value");
 
 void socket_options_init(struct shm_socket *socket)
 {

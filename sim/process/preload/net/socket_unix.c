@@ -30,7 +30,7 @@ struct message {
     uint32_t right_count;
     uint16_t rights[RIGHTS_MAX]; /* descriptions; the message holds a reference to each */
 };
-_Static_assert(sizeof(struct message) <= SHM_PAGE, "a message fits in a page");
+static_assert(sizeof(struct message) <= SHM_PAGE, "a message fits in a page");
 
 static struct shm_socket *peer_of(const struct shm_socket *socket)
 {
