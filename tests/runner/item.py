@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An item is one command that reports cases. This module runs an item and reads its cases."""
 import contextlib
+import functools
+import hashlib
 import os
 import re
 import resource
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -13,6 +16,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEM_PATH = '/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin'
+# These come from the caller's PATH, because the system's versions can be too old.
+TOOLCHAIN = ('cc', 'gcc', 'c++', 'g++', 'gcov', 'node', 'npm')
 # These let micromamba and npm reach their registries.
 NETWORK_VARIABLES = (r'(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)|NODE_EXTRA_CA_CERTS|'
                      r'(npm_config|NPM_CONFIG)_\w+')
@@ -68,10 +73,22 @@ class Result:
     is_resumed: bool = False
 
 
+@functools.cache
+def toolchain():
+    """Returns a directory with links to the tools. Its name follows from the links, so they never change."""
+    links = {name: os.path.realpath(path) for name in TOOLCHAIN if (path := shutil.which(name))}
+    directory = ROOT / 'build/toolchains' / hashlib.sha256(repr(links).encode()).hexdigest()[:16]
+    directory.mkdir(parents=True, exist_ok=True)
+    for name, target in links.items():
+        with contextlib.suppress(FileExistsError):
+            (directory / name).symlink_to(target)
+    return directory
+
+
 def environment():
     inherited = {name: value for name, value in os.environ.items() if INHERITED.fullmatch(name)}
-    return {**inherited, 'PATH': f'{SYSTEM_PATH}:{ROOT}/build/servers/bin', 'LC_ALL': 'C.UTF-8', 'TZ': 'UTC',
-            'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONNOUSERSITE': '1',
+    return {**inherited, 'PATH': f'{toolchain()}:{SYSTEM_PATH}:{ROOT}/build/servers/bin', 'LC_ALL': 'C.UTF-8',
+            'TZ': 'UTC', 'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONNOUSERSITE': '1',
             'DOCKER_HOST': 'unix:///dev/null'}  # an unknown image name must not reach the developer's daemon
 
 

@@ -62,7 +62,8 @@ fake empty finish
 fake status good finish 'exit 3'
 fake skips "skip a 'it needs another version'" "skip b 'no reason'" "skip c 'the build omits the model raft'" finish
 fake environment '[ -z "${GITHUB_ACTIONS:-}" ] && [[ $PATH != */pyenv* ]] && [ "$LC_ALL" = C.UTF-8 ] &&' \
-    '[ "${NODE_EXTRA_CA_CERTS:-}" = ca.pem ] && good' finish
+    '[ "${NODE_EXTRA_CA_CERTS:-}" = ca.pem ] && [ "$(node)" = own ] && good' finish
+mkdir -p build/pyenv && printf '#!/bin/sh\necho own\n' >build/pyenv/node && chmod +x build/pyenv/node
 fake hangs good "timeout 600 sh -c 'echo \$\$ >build/child; exec sleep 600'" finish
 fake holder 'touch build/busy; sleep 1; rm build/busy' good finish
 fake alone 'if [ -e build/busy ]; then bad busy; else good; fi' finish
@@ -70,7 +71,7 @@ printf '%s\n' 'import sys' 'sys.path.append("tests")' 'import report' 'report.ch
     'sys.exit(report.finish())' >tests/fake/python.py
 
 # ------------------------------------------------------------------------------------------------- results
-GITHUB_ACTIONS=true NODE_EXTRA_CA_CERTS=ca.pem PATH=/pyenv:$PATH run 1 '10 passed, 9 failed, 1 skipped' -n2 --strict-skips \
+GITHUB_ACTIONS=true NODE_EXTRA_CA_CERTS=ca.pem PATH=$PWD/build/pyenv:$PATH run 1 '10 passed, 9 failed, 1 skipped' -n2 --strict-skips \
     fake/{passes,fails,crashes,exits,empty,status,skips,environment,python,holder,alone}
 shows '^ +tests/fake/fails.sh:4: first continued$'
 shows '^ +tests/fake/fails.sh:6: inner$'
