@@ -32,10 +32,7 @@ in_root()
         PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2"' in "$root" "$1"
 }
 
-# Debian 12's debootstrap knows the release 14 only as "testing".
-suite=$release
-[ -e "/usr/share/debootstrap/scripts/$release" ] || suite=testing
-debootstrap --variant=minbase "$suite" "$root" ${MIRROR:+"$MIRROR"} >/dev/null
+debootstrap --variant=minbase "$release" "$root" ${MIRROR:+"$MIRROR"} >/dev/null
 cp /etc/hosts "$root/etc/hosts"
 in_root 'apt-get update -qq && apt-get install -y -qq --no-install-recommends git make >/dev/null'
 if [ $release != forky ]; then

@@ -136,6 +136,7 @@ static void read_dpkg_list(struct lookup *lookup, FILE *list, const char *root,
         return;
     }
     char *rest = lookup->line;
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the lookup frees its line at its end */
     for (char *path = rest; rest != NULL; path = rest) {
         char *end = strchrnul(path, '\n');
         rest = *end != '\0' ? end + 1 : NULL;
@@ -304,6 +305,7 @@ static void search_above(struct lookup *lookup, uint32_t index)
         *slash = '\0';
         if (map_find(&lookup->searched, hash_text(directory)) == NULL) {
             map_put(&lookup->searched, hash_text(directory), 0);
+            /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the lookup frees its line at its end */
             search_conda(lookup, directory);
             search_dpkg(lookup, directory);
         }

@@ -164,7 +164,8 @@ uint64_t loop_count_periods(const struct loop *loop, struct loop_counter counter
         for (int i = 0; i < 4; i++) {
             inverse *= 2 - odd * inverse;
         }
-        return ((target >> zeros) - ((uint32_t)counter.value >> zeros)) * inverse;
+        const uint32_t steps = ((target >> zeros) - ((uint32_t)counter.value >> zeros)) * inverse;
+        return steps;
     }
     const uint64_t stride = magnitude(counter.increment);
     const uint64_t spacing = UINT64_C(1) << (MARK_BITS + 63 - __builtin_clzll(stride));
