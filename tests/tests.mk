@@ -148,7 +148,7 @@ snapshots: deps-check $(if $(PROCESS_OMITTED),,servers) ## regenerate the tests'
 	$(Q)$(MAKE) --no-print-directory docs
 	$(Q)SQUALL_UPDATE_SNAPSHOTS=1 tests/run $(RUN) $(or $(T),unit cli docs import)
 
-check-fresh: ## make demo and make check on the last commit in a minimal Debian root (RELEASE=12, 13 or 14); needs root
+check-fresh: ## make demo and make check on the last commit in a minimal Debian root (RELEASE=12 or 13); needs root
 	$(Q).ci/deps.sh debootstrap
 	$(Q)tests/platform/fresh_root.sh $(RELEASE)
 

@@ -209,7 +209,7 @@ static void write_github(const struct job_export *export, FILE *out)
 {
     static const char install[] =
         "    runs-on: ubuntu-latest\n"
-        "    container: debian:forky\n"
+        "    container: gcc:16\n"
         "    steps:\n"
         "      - run: apt-get update && apt-get install -y --no-install-recommends "
         "ca-certificates git make\n"

@@ -1,16 +1,14 @@
 #!/bin/sh
 # Runs the README's two commands on a clone of the last commit, in a new minimal Debian root that has only git, make and GCC 16 added.
-# This finds packages that the Makefile forgets to install. It needs root, and micromamba for a release with an older GCC.
-# MIRROR selects another Debian mirror.
-#   fresh_root.sh [RELEASE]     12 or bookworm, 13 or trixie (default), 14 or forky
+# This finds packages that the Makefile forgets to install. It needs root, and micromamba for GCC. MIRROR selects another Debian mirror.
+#   fresh_root.sh [RELEASE]     12 or bookworm, 13 or trixie (default)
 set -eu
 cd "$(dirname "$0")/../.."
 case ${1:-13} in
 12 | bookworm) release=bookworm ;;
 13 | trixie) release=trixie ;;
-14 | forky) release=forky ;;
 *)
-    echo "unknown release '$1'. Use 12 (bookworm), 13 (trixie) or 14 (forky)" >&2
+    echo "unknown release '$1'. Use 12 (bookworm) or 13 (trixie)" >&2
     exit 2
     ;;
 esac
@@ -35,14 +33,12 @@ in_root()
 debootstrap --variant=minbase "$release" "$root" ${MIRROR:+"$MIRROR"} >/dev/null
 cp /etc/hosts "$root/etc/hosts"
 in_root 'apt-get update -qq && apt-get install -y -qq --no-install-recommends git make >/dev/null'
-if [ $release != forky ]; then
-    micromamba create -y -q -p "$root/opt/gcc" --relocate-prefix /opt/gcc -c conda-forge gcc_impl_linux-64=16 >/dev/null
-    for tool in cc gcc; do
-        printf '#!/bin/sh\nexec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ "$@"\n' >"$root/usr/local/bin/$tool"
-        chmod +x "$root/usr/local/bin/$tool"
-    done
-    ln -s /opt/gcc/bin/x86_64-conda-linux-gnu-gcov "$root/usr/local/bin/gcov"
-fi
+micromamba create -y -q -p "$root/opt/gcc" --relocate-prefix /opt/gcc -c conda-forge gcc_impl_linux-64=16 >/dev/null
+for tool in cc gcc; do
+    printf '#!/bin/sh\nexec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ "$@"\n' >"$root/usr/local/bin/$tool"
+    chmod +x "$root/usr/local/bin/$tool"
+done
+ln -s /opt/gcc/bin/x86_64-conda-linux-gnu-gcov "$root/usr/local/bin/gcov"
 git clone -q "file://$PWD" "$root/squall"
 in_root 'cd /squall && make demo'
 in_root 'cd /squall && make clean && make check'
