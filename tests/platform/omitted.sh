@@ -40,6 +40,8 @@ if "$built/squall" list models | grep -q '^process '; then
     expect 0 'process\.echoes' "$squall" gate "$work/programs" --details
 fi
 
+expect 2 'GCC 16' make -n BUILD="$work" CC='cc -w -D__GNUC__=15' all
+
 objects=$(grep -rlE --include='*.c' '__x86_64__|__aarch64__|__asm__|SYS_[a-z]|__builtin_ia32|intrin\.h|uc_mcontext' \
     sim analysis reports models tests/unit | grep -v '^sim/process/' | xargs grep -L '^#include "sim/process/' |
     sed "s|\(.*\)\.c|$work/plain/\1.o|")
