@@ -89,6 +89,10 @@ copy()
     shift
     { realpath -s "$@" && { ldd "$@" 2>/dev/null || true; } | sed -n 's|^\t[^/]*\(/.*\) (0x.*|\1|p'; } | sort -u |
         (cd / && xargs -d '\n' cp -RL --preserve=mode,timestamps --parents -t "$root")
+    # The guest has no ld.so.cache, so its dynamic linker searches only the default directories.
+    mkdir -p "$root/usr/lib"
+    { ldd "$@" 2>/dev/null || true; } | sed -En '\#=> (/usr)?/lib#d; s|.* => (/.*) \(0x.*|\1|p' | sort -u |
+        xargs -r -d '\n' ln -sf -t "$root/usr/lib"
 }
 
 image()
