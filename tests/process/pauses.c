@@ -47,7 +47,9 @@ void deposit(volatile long *balance, bool is_fixed)
     if (is_fixed) {
         __atomic_add_fetch(balance, 1, __ATOMIC_SEQ_CST);
     } else {
-        *balance = *balance + 1; /* the race */
+        long sum = *balance;
+        __asm__("" : "+r"(sum)); /* else the compiler can load and store in one instruction */
+        *balance = sum + 1;      /* the race */
     }
 }
 
