@@ -106,10 +106,7 @@ expect 0 -- job './address, clear' --set "$(known 'exited with status 1: ==N==AB
 
 # ------------------------------------------------------------------------------------------- images
 if command -v busybox >/dev/null; then
-    mkdir -p layer/bin
-    cp address layer/bin
-    ldd address | grep -o '/[^ ]*' | xargs cp -L --parents -t layer
-    "$root/scenarios/compose/make-image.sh" -d layer -c '"Env": ["PATH=/bin", "ASAN_OPTIONS=detect_leaks=1"]' oci app || exit 2
+    "$root/scenarios/compose/make-image.sh" -c '"Env": ["PATH=/usr/local/bin", "ASAN_OPTIONS=detect_leaks=1"]' oci app ./address || exit 2
     image=(--set system.options.image=app --set 'system.options.imagePath=[./oci]')
     expect 0 -- job address "${image[@]}"
     expect_outcome 1 "$(only "$clear")" -- job 'address, clear' "${image[@]}"
