@@ -8,8 +8,8 @@ const log = error => console.log(error.message);
 async function main() {
   const boss = new PgBoss('postgres://postgres@db/postgres').on('error', log);
   await boss.start();
+  await boss.createQueue('exports');
   if (process.argv[2] === 'app') {
-    await boss.createQueue('exports');
     setInterval(() => boss.send('exports', {until: new Date()}).catch(log), 5000);
     http.createServer((request, reply) => {
       boss.getQueue('exports').then(queue => reply.end(JSON.stringify({waiting: queue.queuedCount})),
