@@ -16,6 +16,9 @@
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 
+#define PARTS         8
+#define DIPS_IN_NOISE 4 /* about 3 standard deviations, for random calls */
+
 struct search {
     const struct call_question *question;
     /* Holds count by their length, so a consumer does not replace a dead one by being busier. */
@@ -39,12 +42,31 @@ static struct volume volume_of(const struct search *search, const struct request
                : (struct volume){own.count, usual.count};
 }
 
-/* A small gain of something much busier can be noise. */
-static int64_t gain_of(struct volume volume)
+/* The noise of random calls is 3 standard deviations. Regular calls vary less. That shows in their
+ * dip, which is how far the quietest part of the period is below the mean. */
+static bool exceeds_noise(const struct search *search, const struct request_flow *hop,
+                          struct call_selection period, struct volume volume)
 {
-    const int64_t gain = max_i64(volume.own - volume.usual, 0);
-    const bool is_real = VERDICT_MILD_ONE_IN * gain > volume.own ||
-                         gain * gain > volume.usual * VERDICT_DEVIATIONS * VERDICT_DEVIATIONS;
+    const int64_t gain = volume.own - volume.usual;
+    if (gain * gain > volume.usual * VERDICT_DEVIATIONS * VERDICT_DEVIATIONS) {
+        return true;
+    }
+    const int64_t part_ns = (period.until_ns - period.from_ns) / PARTS;
+    if (search->is_about_holds || part_ns == 0) {
+        return false;
+    }
+    const int64_t least =
+        call_pulse_least(recovery_twin(search->question->usual, hop), period, part_ns);
+    return least != INT64_MAX && gain > DIPS_IN_NOISE * max_i64((volume.usual / PARTS) - least, 1);
+}
+
+/* A small gain of something much busier can be noise. */
+static int64_t gain_of(const struct search *search, const struct request_flow *hop,
+                       struct call_selection period, struct volume volume)
+{
+    const int64_t gain = volume.own - volume.usual;
+    const bool is_real = gain > 0 && (VERDICT_MILD_ONE_IN * gain > volume.own ||
+                                      exceeds_noise(search, hop, period, volume));
     return is_real ? gain : 0;
 }
 
@@ -73,7 +95,7 @@ static int64_t gain_of_members(const struct search *search, struct call_selectio
     for (uint32_t i = 0; i < question->own->count; i++) {
         const struct request_flow *other = vec_at(&question->own->items, i);
         if (other != hop && may_replace(other, question->hop, period.kind)) {
-            gain += gain_of(volume_of(search, other, period));
+            gain += gain_of(search, other, period, volume_of(search, other, period));
         }
     }
     return gain;
@@ -99,7 +121,7 @@ static int64_t gain_of_values(const struct search *search, struct call_selection
          period.kind != NULL; period.kind = hop_kind_at(own, period.kind->next_sibling)) {
         const struct volume volume = volume_of(search, question->hop, period);
         const bool is_value = volume.usual == 0 || (kind->has_digit && period.kind->has_digit);
-        gain += is_value ? gain_of(volume) : 0;
+        gain += is_value ? gain_of(search, question->hop, period, volume) : 0;
     }
     return gain;
 }

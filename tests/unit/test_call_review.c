@@ -282,6 +282,22 @@ TEST(call_review, calls_may_move_to_another_caller_port_or_value)
     CHECK(fails(beat, (struct thread){"HSET worker:xyz:beat", .fate = LIVES}));
 }
 
+TEST(call_review, a_rare_duty_may_move_to_a_busier_hop_whose_calls_are_regular)
+{
+    const struct thread duty = {"WITH jobs", DIES, .period_s = 30};
+    const struct thread poll = {duty.name, .period_s = 2, .store = 1};
+    const struct thread heir = {duty.name, APPEARS, .period_s = 30, .store = 1};
+    CHECK_EQUAL(state_of((struct story){115, .threads = {duty, poll, heir}}), RECOVERY_IN_TIME);
+    CHECK(fails(duty, poll));
+    /* Random calls of the same name can hide the loss by chance, but mostly must not. */
+    uint32_t hidden = 0;
+    for (uint64_t seed = 1; seed <= 100; seed++) {
+        const struct thread random = {duty.name, .period_s = 2, .store = 1, .is_random = true};
+        hidden += state_of((struct story){115, {duty, random}, .seed = seed}) != RECOVERY_NEVER;
+    }
+    CHECK(hidden <= 33);
+}
+
 TEST(call_review, a_kind_must_keep_three_quarters_of_its_rate)
 {
     CHECK(fails(dead, (struct thread){dead.name, .burst = 1}));
