@@ -54,7 +54,8 @@ system:
           - |
             # Debian's wrappers of the tools start Perl, which costs more than a query.
             [ -e /tmp/bin ] || { server=$(readlink -f "$(command -v postgres)") && ln -s "${server%/*}" /tmp/bin; }
-            export primary_conninfo="application_name=${{name}} tcp_user_timeout=300 \
+            # Without keepalives, a wait for a reply lasts 2 hours if the peer has lost power.
+            export primary_conninfo="application_name=${{name}} tcp_user_timeout=300 keepalives_idle=1 \
               target_session_attrs=primary host=${{others}}"
             # Each standby needs a WAL sender, and a second one while it reconnects.
             [ ${{size}} -le 5 ] || export max_wal_senders="${max_wal_senders:-$((2 * ${{size}}))}"
