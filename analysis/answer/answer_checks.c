@@ -448,11 +448,16 @@ static const char *conditions_of(struct answering *answering)
 }
 
 /* The answer is about the application, so it omits the bugs of images. */
+static bool is_known_bug(const struct outcome_finding *finding)
+{
+    return finding->is_accepted && !finding->is_of_image;
+}
+
 static const struct outcome_finding *known_bug_of(const struct outcome_findings *findings)
 {
     for (uint32_t i = 0; i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (finding->is_accepted && !finding->is_of_image) {
+        if (is_known_bug(finding)) {
             return finding;
         }
     }
@@ -461,13 +466,24 @@ static const struct outcome_finding *known_bug_of(const struct outcome_findings 
 
 void answer_known_bug(struct answering *answering)
 {
-    const struct outcome_finding *finding = known_bug_of(answering->outcome->findings);
-    if (finding != NULL) {
-        answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
-        answer_head(answering, "a known bug occurred in %lld of %s: %s", (long long)finding->runs,
-                    answer_total(answering, answering->outcome->runs),
-                    answer_failed_phrase(answering, finding->example.reason));
+    const struct outcome_findings *findings = answering->outcome->findings;
+    const struct outcome_finding *finding = known_bug_of(findings);
+    if (finding == NULL) {
+        return;
     }
+    unsigned count = 0;
+    for (uint32_t i = 0; i < findings->count; i++) {
+        count += is_known_bug(&findings->items[i]);
+    }
+    /* The number of runs is that of one signature, and must not read as that of all. */
+    const char *subject =
+        count == 1 ? "a known bug occurred"
+                   : arena_printf(answering->arena,
+                                  "known bugs caused %u kinds of failure, one of them", count);
+    answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
+    answer_head(answering, "%s in %lld of %s: %s", subject, (long long)finding->runs,
+                answer_total(answering, answering->outcome->runs),
+                answer_failed_phrase(answering, finding->example.reason));
 }
 
 /* "the workload 'test' completed", or NULL if that is not known for all runs. */

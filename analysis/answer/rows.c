@@ -192,8 +192,9 @@ static struct row_fact nodes_of(struct answering *answering, uint32_t index)
     const char *replicas = is_single ? "" : "; replicas not compared";
     bool differ = false;
     const bool has_died = answering->figures->cells[index].has_died;
-    for (uint32_t i = 0; i < outcome->check_count; i++) {
-        const char *name = outcome->checks[i].name;
+    /* The outcome omits an unlisted `compare` check that only known bugs have violated. */
+    for (uint32_t i = 0; i <= outcome->check_count; i++) {
+        const char *name = i < outcome->check_count ? outcome->checks[i].name : SPEC_AGREES_CHECK;
         const struct check_row *row = figures_check(answering->figures, index, name);
         if (row != NULL && !differ &&
             (check_has(name, CHECK_OF_REPLICAS) || strcmp(name, SPEC_AGREES_CHECK) == 0)) {
@@ -265,6 +266,17 @@ static void add_fact(struct answering *answering, uint32_t column)
     }
 }
 
+static const char *repetitions_of(struct arena *arena, const struct outcome_finding *finding)
+{
+    if (finding->spoiled_runs == 0) {
+        return "";
+    }
+    return finding->spoiled_runs == finding->runs
+               ? ", so squall checked repetitions with other random choices"
+               : arena_printf(arena, ", of which squall repeated %lld with other random choices",
+                              (long long)finding->spoiled_runs);
+}
+
 static const char *known_bugs_of(struct answering *answering)
 {
     const struct outcome_findings *findings = answering->outcome->findings;
@@ -276,9 +288,7 @@ static const char *known_bugs_of(struct answering *answering)
                 answering->arena, "%s%s'%s' in %lld of %s%s", list != NULL ? list : "",
                 list != NULL ? "; " : "", arena_one_line(answering->arena, finding->signature),
                 (long long)finding->runs, answer_total(answering, answering->outcome->runs),
-                finding->spoiled_runs > 0
-                    ? ", so squall checked repetitions with other random choices"
-                    : "");
+                repetitions_of(answering->arena, finding));
         }
     }
     return list;

@@ -56,6 +56,11 @@ END
     # squall's own restart at the time limit does not make a dead node count as up.
     expect_outcome 1 '.cells[0].nodes == {count: 3, up: 2, down_runs: 2}' -- squall run panic.yaml --allow-processes --out dead \
         --set knownDefects=null --set checks=null
+    # The replicas also differ if that is a known bug. With two signatures, the headline counts them before the runs of one.
+    expect_outcome 0 '[.findings[].runs] == [2, 2]' 'numbers_in(.answer.headline)[:3] == [2, 2, 2]' -- \
+        squall run panic.yaml --allow-processes --out two --set "system.options.compare=echo \${{name}}" \
+        --set 'knownDefects=[{signature: process.*, reason: both}]' --set 'accept=[failed-command: compare]'
+    snapshot two grep '^  nodes '
 fi
 
 # In a sweep, the facts that differ are columns, and the others stay rows.

@@ -154,6 +154,11 @@ expect_outcome 3 'all(.findings[]; is({accepted: true, spoiled_runs: 0}))' -- \
     campaign "${hung[@]}" --set 'knownDefects=[{signature: stale*, reason: a stale lock}]'
 expect_outcome 0 "$spoiled" -- \
     campaign "${hung[@]}" --set 'knownDefects=[{signature: stale*, consequences: missing-evidence, reason: a stale lock}]'
+# Now every start logs the error. The row counts the runs with the bug, all runs, and those that were repeated.
+expect_outcome 0 '.findings[0].spoiled_runs | between(1; 5)' \
+    'numbers_in(.answer.rows[] | select(.topic == "known bugs").text) == [6, 6, .findings[0].spoiled_runs]' -- \
+    campaign locked.yaml "${hung[@]:3}" --set 'knownDefects=[{signature: stale*, consequences: missing-evidence, reason: a stale lock}]' \
+    --set "system.options.command[3]='mkdir d d; mkdir lock || exec sleep 999; sync; { sleep 5; rmdir lock; sync; } & exec \$0 store'"
 
 # A fork of a shared boot is repeated too.
 lossy=(locked.yaml --set system.options.environment.UNSYNCED=1 --set 'checks=[always: no-lost-acked-write]' --seed "$seed")
