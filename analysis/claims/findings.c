@@ -21,6 +21,8 @@
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
 #include "analysis/outcome/findings.h"
+#include "analysis/results/facts.h"
+#include "analysis/run/prior_faults.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/spec/cause_note.h"
@@ -143,28 +145,45 @@ static bool is_clearer(const struct judging *judging, const struct outcome_failu
                                   : a->cell < b->cell;
 }
 
-/* A run whose process died has no time of failure, so all its faults count. */
+/* A run whose process died has no time of failure, so all its faults count. The stored faults of a
+ * spoiled run are those of its repetition, so that run has a fact instead. */
+static uint32_t faults_before(struct judging *judging, const struct query_rows *violation)
+{
+    struct query *query = judging->query;
+    const struct results_value *time = &violation->values[AT_TIME];
+    const long long run_id = violation->values[AT_RUN].integer;
+    const long long time_ns = time->type == RESULTS_NULL ? LLONG_MAX : llround(time->real * 1e9);
+    size_t fact = 0;
+    if (violation->values[AT_SPOILED].type != RESULTS_NULL && query->is_fine) {
+        const struct fact_key key = {run_id, FACT_SPOILED_FAULTS,
+                                     arena_printf(query->arena, "%lld", time_ns)};
+        query->is_fine = facts_read(query->results, key, &fact, query->err);
+    }
+    if (fact > 0) {
+        return (uint32_t)fact - 1;
+    }
+    uint32_t bits = 0;
+    struct query_rows row =
+        query_select(query, violation->cell,
+                     "SELECT DISTINCT kind, action FROM fault WHERE run_id=%lld AND start_ns<=%lld",
+                     run_id, time_ns);
+    while (query_next(&row)) {
+        bits |= prior_faults_of(row.values[0].text, row.values[1].text);
+    }
+    return bits;
+}
+
 static enum finding_cause cause_of(struct judging *judging, const struct query_rows *violation)
 {
-    const struct results_value *time = &violation->values[AT_TIME];
-    enum finding_cause cause = FINDING_AFTER_NONE;
-    struct query_rows row =
-        query_select(judging->query, violation->cell,
-                     "SELECT max(kind='NodeChaos' AND action NOT IN('pause','suspend')), "
-                     "max(action IN('power-loss','node-loss')), "
-                     "max(action='wipe' OR kind='IOChaos' AND action<>'latency') "
-                     "FROM fault WHERE run_id=%lld AND start_ns<=%lld",
-                     (long long)violation->values[AT_RUN].integer,
-                     time->type == RESULTS_NULL ? LLONG_MAX : llround(time->real * 1e9));
-    while (query_next(&row)) {
-        const bool has_lost_power = row.values[1].integer != 0;
-        if (row.values[2].integer != 0) {
-            cause = has_lost_power ? FINDING_AFTER_BOTH : FINDING_AFTER_DISK_FAULT;
-        } else if (row.values[0].integer != 0) {
-            cause = has_lost_power ? FINDING_AFTER_POWER_LOSS : FINDING_AFTER_CRASH;
-        }
+    const uint32_t bits = faults_before(judging, violation);
+    const bool has_lost_power = (bits & PRIOR_POWER_LOSS) != 0;
+    if ((bits & PRIOR_DISK_FAULT) != 0) {
+        return has_lost_power ? FINDING_AFTER_BOTH : FINDING_AFTER_DISK_FAULT;
     }
-    return cause;
+    if ((bits & PRIOR_CRASH) != 0) {
+        return has_lost_power ? FINDING_AFTER_POWER_LOSS : FINDING_AFTER_CRASH;
+    }
+    return FINDING_AFTER_NONE;
 }
 
 static const char *replay_of(struct judging *judging, const struct query_rows *row)

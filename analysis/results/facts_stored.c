@@ -29,6 +29,7 @@ const char *facts_stored_sql(enum fact fact)
                "AND ?2='' AND (SELECT message FROM violation" OF_RUN
                "AND known=0 ORDER BY ord LIMIT 1) GLOB '* --episode '||class||'#'||number";
     case FACT_LOST_ELEMENTS:
+    case FACT_SPOILED_FAULTS:
     case FACT_SLOW_RECOVERY: /* their messages do not tell */
         return "SELECT 0 FROM run" OF_RUN "AND ?2=''";
     case FACT_COUNT:

@@ -12,6 +12,7 @@ const char *fact_name(enum fact fact, const char *subject, char name[RESULT_METR
         [FACT_PARTIAL_RECOVERY] = "partial-recovery", [FACT_MISSING_EVIDENCE] = "missing-evidence",
         [FACT_STOPPED_CALLS] = "stopped-calls",       [FACT_FAILED_EPISODE] = "failed-episode",
         [FACT_LOST_ELEMENTS] = "lost-elements",       [FACT_SLOW_RECOVERY] = "slow-recovery",
+        [FACT_SPOILED_FAULTS] = "spoiled-faults",
     };
     ASSERT(fact < FACT_COUNT);
     (void)snprintf(name, RESULT_METRIC_SIZE, "fact.%s%s%s", kinds[fact],

@@ -26,6 +26,8 @@ enum fact {
     FACT_LOST_ELEMENTS,
     /* No subject: 1 if only a longer run saw the recovery, which was slow. */
     FACT_SLOW_RECOVERY,
+    /* The time of a known bug in a spoiled run, in ns: 1 + the bits of prior_faults.h. */
+    FACT_SPOILED_FAULTS,
     FACT_COUNT
 };
 

@@ -18,6 +18,7 @@
 #include "analysis/check/evidence.h"
 #include "analysis/check/signature.h"
 #include "analysis/results/results.h"
+#include "analysis/run/prior_faults.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/units.h"
 #include "sim/spec/cause_note.h"
@@ -156,6 +157,7 @@ static void keep_known_bugs(const struct run_result *first, uint32_t number,
         result_copy_text(note.subject, sizeof(note.subject), known->signature.text);
         (void)snprintf(note.text, sizeof(note.text), "%016" PRIx64, first->digest);
         vec_append(&judged->notes, &note);
+        prior_faults_keep(first, known->time_ns, judged);
         if (signature_has_room(&judged->violations, true)) {
             vec_append(&judged->violations, known);
         }

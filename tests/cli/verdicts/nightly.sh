@@ -64,6 +64,27 @@ expect 0 -- test "$(rows out/two/results.sqlite \
 expect 1 "replay .*$seed" -- squall run two.yaml --details
 expect_outcome 1 'all(.findings[]; .groups == [])' -- squall run two.yaml --set faultMix=false
 
+# A known bug spoils both runs after a power loss. In one repetition, the power loss comes after the time of that failure.
+if has_programs && command -v redis-server >/dev/null; then
+    cat >torn.yaml <<'END'
+squall: 2
+name: torn
+time: {warmup: 1s, limit: 12s}
+system:
+  model: process
+  nodes: 1
+  options: {command: [redis-server, --protected-mode, 'no', --save, '', --appendonly, 'yes', --appendfsync, always], ready: {port: 6379}}
+load: {users: {rate: 20/s, workload: {recordCount: 20, updateProportion: 50%}}}
+faultMix: true
+checks: [always: no-lost-acked-write]
+knownDefects: [{signature: process.runs * Bad file format *, after: node.lost-power, reason: a torn log}]
+END
+    expect_outcome 0 '.findings[0].spoiled_runs == 2' '[.findings[0].groups[].after] == ["a power loss"]' -- \
+        squall run torn.yaml --allow-processes --recheck 0% --seed 0x0006648f2437c6c9,0x0006648f2437c6dd # not squall's wording
+else
+    skip 'the group of a spoiled run' 'redis-server is not installed'
+fi
+
 # A few seeds of a search say nothing about a bug that they did not show.
 gone='knownDefects=[{signature: gone, reason: x}]'
 expect_outcome 1 '.unmatched_signatures == ["gone"]' -- squall run two.yaml --set "$gone"
