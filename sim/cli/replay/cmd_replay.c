@@ -40,6 +40,8 @@
 #include "sim/debug/replay_path.h"
 #include "sim/debug/trace_text.h"
 #include "sim/fault/fault.h"
+#include "sim/spec/check_kind.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/part.h"
 #include "sim/worker/crash/crash.h"
@@ -57,8 +59,7 @@
 
 struct replayed_episode {
     struct episode episode;
-    /* Only its longer runs can show this one. Its check is "" if there is none. */
-    struct result_violation failure;
+    struct episode_harm harm;
 };
 
 /* What became of the episode. Its failure is added to the result. */
@@ -66,7 +67,7 @@ static void tell_episode(const struct seed_request *run, const struct replayed_e
                          struct run_result *result, bool has_story, struct text *out)
 {
     const struct episode *episode = &replayed->episode;
-    const bool has_failed = replayed->failure.check[0] != '\0';
+    const bool has_failed = replayed->harm.failure.check[0] != '\0';
     const struct world *world = run->runner->world;
     struct client_view view;
     struct result_episode row;
@@ -91,6 +92,11 @@ static void tell_episode(const struct seed_request *run, const struct replayed_e
     if (result->lag.text[0] != '\0') {
         text_printf(out, "  NOT AS BEFORE: %s\n", result->lag.text);
     }
+    if (replayed->harm.has_lost_writes &&
+        !spec_has_check(&run->cell->spec, SPEC_LOST_WRITES_CHECK)) {
+        text_add(out, "  LOST WRITES: this episode lost acknowledged writes. To see one, add\n"
+                      "  " SPEC_LOST_WRITES_OPTION "\n");
+    }
     if (row.outage_ns < 0) {
         text_add(out, "  The outage is negative, because it omits the time without a quorum.\n");
     }
@@ -103,9 +109,9 @@ static void tell_episode(const struct seed_request *run, const struct replayed_e
     }
     if (has_failed) {
         if (result->violations.count < RESULT_VIOLATIONS_MAX) {
-            vec_append(&result->violations, &replayed->failure);
+            vec_append(&result->violations, &replayed->harm.failure);
         }
-        run_verdict_worsen(result, VERDICT_FAIL, replayed->failure.check);
+        run_verdict_worsen(result, VERDICT_FAIL, replayed->harm.failure.check);
     }
 }
 
@@ -468,7 +474,7 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
         const struct episode_id id = {EPISODE_MAIN, arguments->seed, arguments->episode,
                                       .number = arguments->episode_number};
         replayed->episode =
-            episode_find(&opened->plan.cells[arguments->cell], &id, &replayed->failure);
+            episode_find(&opened->plan.cells[arguments->cell], &id, &replayed->harm);
         episode_derive(spec, &replayed->episode, &opened->plan.arena, derived);
         *seed = replayed->episode.seed;
     } else if (spec->metastability.is_asked ||

@@ -800,7 +800,7 @@ static void decide_state(struct finding *finding, const struct episode_id *id,
 }
 
 struct episode episode_find(const struct cell *cell, const struct episode_id *id,
-                            struct result_violation *failure)
+                            struct episode_harm *harm)
 {
     struct finding finding = {.cell = cell};
     struct episode_runner *runner = &finding.episode_runner;
@@ -811,11 +811,12 @@ struct episode episode_find(const struct cell *cell, const struct episode_id *id
     episode_runner_init(runner);
     const struct episode episode =
         observe((struct observing){runner, &cell->spec, .record = &record,
-                                   .needs_only_times = failure == NULL},
+                                   .needs_only_times = harm == NULL},
                 id);
-    if (failure != NULL) {
+    if (harm != NULL) {
         decide_state(&finding, id, &record);
-        *failure = episodes_failure_of(&cell->spec, id, &record);
+        harm->failure = episodes_failure_of(&cell->spec, id, &record);
+        harm->has_lost_writes = episode_fact(&record, EPISODE_HAS_LOSS) != 0;
     }
     runner_release(&finding.runner);
     client_view_release(&runner->view);

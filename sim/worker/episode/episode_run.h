@@ -100,9 +100,16 @@ enum episode_service episode_state_of(const struct run_spec *spec, const struct 
 struct client_span episode_requests(const struct run_result *record, enum episode_count count);
 /* It is all 0 if the episode needed no search. */
 struct warmup episode_warmup_of(const struct run_result *record);
+
+/* What only the longer runs of an episode can show. */
+struct episode_harm {
+    struct result_violation failure; /* its check is "" if there is none */
+    bool has_lost_writes;            /* as the estimate counts them, also without a check */
+};
+
 /* The same episode for a command that repeats it. Finding automatic times takes runs. Unless
- * `failure` is NULL, further runs decide it (episodes_failure_of). */
+ * `harm` is NULL, further runs decide it (episodes_failure_of). */
 struct episode episode_find(const struct cell *cell, const struct episode_id *id,
-                            struct result_violation *failure);
+                            struct episode_harm *harm);
 
 #endif

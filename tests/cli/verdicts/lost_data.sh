@@ -41,6 +41,10 @@ loss='.data_loss[0]'
 # ---------------------------------------------------------------------------------------------- a critical moment
 # 1 of 10 power losses erases the store. That happens at fixed times after the boot, which the first episodes miss.
 expect_outcome 99 "$loss | .chance_low < 0.33 and .chance_high > 0.33" -- run "${limit[@]}" $with.REWRITE_MS=200
+# The printed command shows a lost write, although the scenario has no check.
+lossy=$(jq -r '.outcomes[0].claims[] | select(.kind == "threshold").replay' "$json")
+expect_replay 1 '.reason == "no-lost-acked-write"' -- typed "$lossy"
+expect 0 'no-lost-acked-write' -- typed "${lossy% --set *}"
 # A new threshold does not reuse the few stored episodes. Even 60 cannot establish 1%, so the claim states their reach.
 expect_outcome 0 "$loss | .chance == 0 and .chance_high > 0.9" -- run --out sound
 expect_outcome 0 "$loss | .chance == 0 and (.chance_high | between(0.2; 0.22))" 'claims("threshold").observed | contains("21%")' -- \
