@@ -249,7 +249,7 @@ static struct costs costs_of(const struct savings *savings, const struct tier *t
         const bool is_election = class_->kind == DECOMPOSE_MACHINE_BACK && report->has_leader &&
                                  !spec_runs_programs(tier->group);
         costs.lasting[class_->after] += lasting;
-        if (class_->kind == DECOMPOSE_MACHINE_BACK && !is_election) {
+        if (class_->kind == DECOMPOSE_MACHINE_BACK) {
             costs.per_node += (term->share - lasting) / tier->rates.nodes;
         }
         costs.restored += class_->kind == DECOMPOSE_QUORUM_BACK ? term->share - lasting : 0;
