@@ -242,7 +242,8 @@ static bool episodes_keep_faults(const struct run_spec *spec)
     return keep_all;
 }
 
-/* True if an automatic calculation would decide whether the user's code is good enough. */
+/* True if an automatic calculation would decide whether the system under the load is good enough.
+ */
 static bool judges_unrun_code(const struct run_spec *spec)
 {
     const struct spec_fleet *fleet = &spec->fleet;
@@ -252,7 +253,7 @@ static bool judges_unrun_code(const struct run_spec *spec)
         has_target |= threshold->estimate.service != NULL && threshold->estimate.method == NULL;
     }
     return has_target && fleet->estimator == SPEC_ESTIMATOR_AUTO && !fleet->placement.is_asked &&
-           spec->load_count > 0 && part_has_user_code(spec);
+           spec->load_count > 0;
 }
 
 /* Keys without which an availability estimate answers another question than the one asked. */
@@ -266,7 +267,7 @@ static void check_estimate(struct search *search, bool runs_code)
         "this availability estimator runs no code, so nothing is checked. Use 'estimator: "
         "decompose', or move the key to a scenario without an estimate";
     static const char unrun[] =
-        "the estimate runs none of your code, so it only assumes that the failover works. Use "
+        "the estimate runs no code, so it only assumes that the failover works. Use "
         "'estimator: decompose', with --allow-processes for programs. To keep the calculation, "
         "name its estimator, such as 'estimator: exact'";
     const struct build *build = search->build;

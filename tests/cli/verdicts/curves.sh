@@ -56,6 +56,9 @@ snapshot no-program answer
 expect_outcome 0 "$(method exact)" -- squall gate calculated
 # Such a calculation cannot show that the programs meet an objective.
 expect_outcome 3 'claim("ignored-key: load").status == 3' -- web --set availability.objective=99.9%
+# Neither can it for a built-in model.
+expect_outcome 3 'claim("ignored-key: load").status == 3' -- web --set availability.objective=99.9% \
+    --set 'system={model: raft, nodes: 3}' --set 'load={users: {rate: 10/s}}'
 expect 0 -- squall replay web.yaml --seed 1
 expect 2 @processes-not-allowed -- web --set availability.episodes.count=2
 expect 2 @processes-not-allowed -- squall doctor web.yaml --set availability.estimator=exact
