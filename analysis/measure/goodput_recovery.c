@@ -292,6 +292,19 @@ static bool is_noise(const struct search *search, int64_t from)
            (wide)VERDICT_DEVIATIONS * VERDICT_DEVIATIONS * (wanted + wanted * wanted / before->ok);
 }
 
+/* A span that is back as a whole can begin with windows in which every request failed. */
+static int64_t first_served(const struct search *search, int64_t begin)
+{
+    for (int64_t at = begin; at < begin + search->length; at++) {
+        struct metrics_sum one = {0};
+        metrics_sum_add(search->metrics, at, &one);
+        if (one.judged == 0 || one.good > 0) {
+            return at;
+        }
+    }
+    return begin;
+}
+
 static void judge_return(struct search *search, struct goodput_recovery *recovery)
 {
     const int64_t window_ns = search->metrics->window_ns;
@@ -312,7 +325,7 @@ static void judge_return(struct search *search, struct goodput_recovery *recover
         return;
     }
     const int64_t held_ns = (begin + search->length) * window_ns - recovery->ends_ns;
-    recovery->after_ns = begin * window_ns - recovery->ends_ns;
+    recovery->after_ns = first_served(search, begin) * window_ns - recovery->ends_ns;
     recovery->state =
         was_long && held_ns > within_ns ? GOODPUT_RECOVERY_LATE : GOODPUT_RECOVERY_REACHED;
 }

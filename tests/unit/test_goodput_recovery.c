@@ -66,6 +66,19 @@ TEST(goodput_recovery, counts_from_the_end_of_the_last_fault)
     fixture_release(&f);
 }
 
+TEST(goodput_recovery, does_not_end_while_every_request_fails)
+{
+    start();
+    f.checks[0].ratio_millionths = 700000;
+    begin();
+    ask(3000, 3610, 10, 0);
+    ask(3610, 7000, 10, 100);
+    CHECK_EQUAL(fixture_finish_at(&f, 7000 * NS_PER_MS), VERDICT_PASS);
+    /* The second that starts at 3.3 s already has 70 answers. */
+    CHECK_EQUAL(f.result.recovery_ns, 600 * NS_PER_MS);
+    fixture_release(&f);
+}
+
 TEST(goodput_recovery, what_stays_away_is_a_violation)
 {
     start_after_fault();
@@ -110,7 +123,7 @@ TEST(goodput_recovery, what_is_lost_once_and_returns_too_late_is_a_violation_too
     ask(7000, 8000, 10, 0);
     ask(8000, 20000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 20000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_SNAPSHOT(fixture_message(&f), "0s ... 1 ... 4s ... 4.9s");
+    CHECK_SNAPSHOT(fixture_message(&f), "0s ... 1 ... 4s ... 5s");
     fixture_release(&f);
 }
 
@@ -121,7 +134,7 @@ TEST(goodput_recovery, until_it_is_back_for_good_it_may_come_and_go)
     ask(4000, 5000, 10, 0);
     ask(5000, 12000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 12000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 1900 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 2000 * NS_PER_MS);
     fixture_release(&f);
 }
 
@@ -148,7 +161,7 @@ TEST(goodput_recovery, counts_when_it_lasts_for_as_long_as_asked)
     ask(4000, 5000, 10, 0);
     ask(5000, 12000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 12000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 1800 * NS_PER_MS); /* 90 % of two seconds */
+    CHECK_EQUAL(f.result.recovery_ns, 2000 * NS_PER_MS);
     fixture_release(&f);
 }
 
@@ -314,7 +327,7 @@ TEST(goodput_recovery, the_late_effect_of_a_lasting_fault_is_no_relapse)
     ask(22000, 24000, 20, 0);
     ask(24000, 36000, 20, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 36000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 21900 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 22000 * NS_PER_MS);
     fixture_release(&f);
 }
 
