@@ -542,7 +542,8 @@ static void add_goodput(struct question *question, const struct answering *answe
     }
     for (uint32_t i = 0; i < answering->outcome->cell_count && is_closed; i++) {
         const struct outcome_cell *cell = &answering->outcome->cells[i];
-        const double measured_s = answering->figures->cells[i].down.whole / 1e9;
+        const struct cell_figures *figures = &answering->figures->cells[i];
+        const double measured_s = (figures->down.whole + figures->gaps_ns) / 1e9;
         if (measured_s > 0) {
             const double rate = (double)cell->ok / measured_s;
             question_metric(question, answering->arena, QUESTION_MEASURED, "goodput")->figures[i] =

@@ -4,6 +4,7 @@
  * from cell sums, so any set of seeds can be compared. */
 #include "analysis/figures/baseline.h"
 
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
@@ -24,7 +25,7 @@ const struct baseline_quantity baseline_quantities[BASELINE_QUANTITIES] = {
      SPEC_BASELINE_SUCCESS,
      true},
     {"goodput",
-     "1e9*r.ok/nullif(r.measured_ns,0)",
+     "1e9*r.ok/nullif(r.measured_ns+" THRESHOLD_GAPS_OF_RUN ",0)",
      {.metric = THRESHOLD_GOODPUT, .aggregation = THRESHOLD_VALUE},
      SPEC_BASELINE_GOODPUT,
      true},

@@ -70,18 +70,19 @@ static void load_unanswered(struct loading *loading)
         }
     }
     /* Their names lie side by side, so each run is asked once; of others there are few. */
-    row = query_select(
-        loading->query, OUTCOME_WHOLE,
-        "SELECT r.cell_id, sum(m.value*(m.name='cut_off')), "
-        "sum(m.value*(m.name='dropped')), sum(m.value*(m.name='conflicts')), "
-        "sum(m.value*(m.name='gone')) FROM run r JOIN metric m ON m.run_id=r.run_id AND "
-        "m.name BETWEEN 'conflicts' AND 'gone' GROUP BY r.cell_id");
+    row = query_select(loading->query, OUTCOME_WHOLE,
+                       "SELECT r.cell_id, sum(m.value*(m.name='cut_off')), "
+                       "sum(m.value*(m.name='dropped')), sum(m.value*(m.name='conflicts')), "
+                       "sum(m.value*(m.name='gone')), sum(m.value*(m.name='" RESULT_GAPS
+                       "')) FROM run r JOIN metric m ON m.run_id=r.run_id AND "
+                       "m.name BETWEEN 'conflicts' AND 'gone' GROUP BY r.cell_id");
     while (query_next(&row)) {
         loading->outcome_cells[row.cell].cut_off = row.values[1].integer;
         loading->outcome_cells[row.cell].dropped = row.values[2].integer;
         loading->outcome_cells[row.cell].conflicts = row.values[3].integer;
         loading->outcome_cells[row.cell].gone = row.values[4].integer;
         loading->cells[row.cell].has_died |= row.values[4].integer > 0;
+        loading->cells[row.cell].gaps_ns = row.values[5].real;
     }
 }
 

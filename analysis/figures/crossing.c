@@ -57,6 +57,7 @@ static void set_region(struct threshold_data *data, const struct run_result *res
                                               .cut_off = region->cut_off,
                                               .up_ns = region->up_ns,
                                               .measured_ns = region->measured_ns,
+                                              .gaps_ns = region->gaps_ns,
                                               .recovery_ns = region->recovery_ns};
             vec_append(&data->runs, &run);
             set_bins(&data->latency, &region->latency);

@@ -58,6 +58,7 @@ struct cell_figures {
     struct vec digests;          /* uint64_t, ascending, of runs that ended by themselves */
     int64_t boots_ended;         /* the boots of those runs */
     bool has_died;               /* a process ended by itself, even in a run that was repeated */
+    double gaps_ns;              /* the sum of run_result.gaps_ns */
     double starved_s;            /* the longest wait of a plugin's request for a core; 0: short */
     /* With measured CPU time: */
     struct host_speed host;

@@ -88,6 +88,7 @@ void threshold_data_add(struct threshold_data *data, const struct run_result *re
         .cut_off = result->cut_off,
         .up_ns = result->up_ns,
         .measured_ns = result->measured_ns,
+        .gaps_ns = result->gaps_ns,
         .recovery_ns =
             result->verdict == VERDICT_ERROR ? RESULT_RECOVERY_UNKNOWN : result->recovery_ns,
     };
@@ -116,6 +117,7 @@ static void add_run(struct threshold_data *data, const struct results_value *val
         .cut_off = (uint64_t)values[11].integer,
         .up_ns = values[5].integer,
         .measured_ns = values[6].integer,
+        .gaps_ns = values[15].integer,
         .recovery_ns = values[7].integer == 0 ? RESULT_RECOVERY_NO_FAULT
                        : is_known             ? recovery_ns
                                               : RESULT_RECOVERY_UNKNOWN,
@@ -155,7 +157,8 @@ bool threshold_data_load(struct threshold_data *data, struct results *results, i
                        "r.measured_ns, r.faults, r.recovery_ns, d.outcome, "
                        "iif(r.faults>0, (SELECT value FROM metric u WHERE u.run_id=r.run_id AND "
                        "u.name='" RESULT_UNKNOWN_RECOVERY
-                       "'), NULL), k.value, x.value, " BOOT_ROWS_OF_RUN ", r.seed FROM run r "
+                       "'), NULL), k.value, x.value, " BOOT_ROWS_OF_RUN ", r.seed, "
+                       THRESHOLD_GAPS_OF_RUN " FROM run r "
                        "LEFT JOIN metastability m USING(run_id) "
                        "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' "
                        "LEFT JOIN metric k ON k.run_id=r.run_id AND k.name='cut_off' "
@@ -406,7 +409,7 @@ static struct threshold_outcome ratio(const struct threshold *threshold,
                             : is_amplification                        ? (double)run->attempts
                                                                       : (double)run->ok;
         const double whole = is_time      ? (double)run->measured_ns
-                             : is_goodput ? (double)run->measured_ns / 1e9
+                             : is_goodput ? (double)(run->measured_ns + run->gaps_ns) / 1e9
                              : threshold->aggregation == THRESHOLD_COUNT
                                  ? 1
                                  : (double)(run->offered + dropped);

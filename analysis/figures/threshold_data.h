@@ -17,6 +17,10 @@ struct decompose_report;
 struct outcome_cell;
 
 /* What thresholds are judged on: the runs of one cell. */
+/* SQL for the `gaps_ns` of the run r. */
+#define THRESHOLD_GAPS_OF_RUN \
+    "(SELECT total(value) FROM metric m WHERE m.run_id=r.run_id AND m.name='" RESULT_GAPS "')"
+
 struct threshold_run {
     uint64_t seed;
     uint64_t boot; /* its boot seed, or BOOT_UNSHARED */
@@ -30,6 +34,7 @@ struct threshold_run {
     uint64_t cut_off; /* under way when the run ended; not offered */
     int64_t up_ns;
     int64_t measured_ns;
+    int64_t gaps_ns;
     int64_t recovery_ns; /* as in run_result: -1 never, -2 no fault, -3 not known */
 };
 /* Requests of one run that had waited about equally long for a response, and got none. */

@@ -26,14 +26,15 @@ bool threshold_data_load_region(struct threshold_data *data, struct results *res
                                 int64_t cell_id, const char *region, struct err *err)
 {
     threshold_data_clear(data);
-    struct results_cursor row =
-        results_select(results,
-                       "SELECT g.offered, g.attempts, g.ok, g.cut_off, g.up_ns, g.measured_ns, "
-                       "r.faults, g.recovered, g.recovery_ns, g.latency, " BOOT_ROWS_OF_RUN
-                       ", r.seed FROM region g JOIN run r "
-                       "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND g.name=?2 ORDER BY "
-                       "r.seed",
-                       cell_id, region, err);
+    struct results_cursor row = results_select(
+        results,
+        "SELECT g.offered, g.attempts, g.ok, g.cut_off, g.up_ns, g.measured_ns, "
+        "r.faults, g.recovered, g.recovery_ns, g.latency, " BOOT_ROWS_OF_RUN
+        ", r.seed, (SELECT value FROM metric m WHERE m.run_id=r.run_id AND m.name='" RESULT_GAPS
+        " '||g.name) FROM region g JOIN run r "
+        "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND g.name=?2 ORDER BY "
+        "r.seed",
+        cell_id, region, err);
     while (results_next(&row)) {
         const struct results_value *values = row.values;
         const struct threshold_run run = {
@@ -46,6 +47,7 @@ bool threshold_data_load_region(struct threshold_data *data, struct results *res
             .cut_off = (uint64_t)values[3].integer,
             .up_ns = values[4].integer,
             .measured_ns = values[5].integer,
+            .gaps_ns = values[12].integer,
             .recovery_ns = values[6].integer == 0           ? RESULT_RECOVERY_NO_FAULT
                            : values[7].type == RESULTS_NULL ? RESULT_RECOVERY_UNKNOWN
                            : values[7].integer == 0         ? RESULT_RECOVERY_NEVER

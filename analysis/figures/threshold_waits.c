@@ -69,7 +69,7 @@ bool threshold_needs_patience(const struct threshold *threshold, const struct th
         const struct threshold_run *run = vec_at(&data->runs, i);
         ok += (double)run->ok;
         offered += (double)run->offered;
-        measured_s += (double)run->measured_ns / 1e9;
+        measured_s += (double)(run->measured_ns + run->gaps_ns) / 1e9;
     }
     const enum threshold_metric metric = threshold->metric;
     if (!has_early_timeout || metric == THRESHOLD_LATENCY) {

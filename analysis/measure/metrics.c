@@ -10,6 +10,7 @@
 #include "analysis/measure/metrics.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 
 #include <stdlib.h>
@@ -468,6 +469,27 @@ bool metrics_stretch(const struct metrics *metrics, uint32_t index, struct metri
     return true;
 }
 
+/* A sparse load leaves windows without requests. They say nothing about availability, but they are
+ * part of the time in which the load ran. That time ends one mean gap after its last window.
+ *
+ * Example: requests at 0, 5 and 10 s fill 3 windows of 1 s, and have 12 s of gaps. */
+static int64_t gaps_ns_of(const struct metrics *metrics, int64_t measured_ns)
+{
+    struct metrics_stretch stretch;
+    int64_t gaps_ns = 0;
+    int64_t last_ns = 0;
+    int64_t count = 0;
+    for (uint32_t i = 0; metrics_stretch(metrics, i, &stretch); i++) {
+        if (stretch.is_evidence && stretch.until_ns > stretch.from_ns) {
+            gaps_ns += count > 0 ? stretch.from_ns - last_ns : 0;
+            last_ns = stretch.until_ns;
+            count++;
+        }
+    }
+    const int64_t unmeasured_ns = metrics->end_ns - metrics->spec->warmup_ns - measured_ns;
+    return count > 1 ? min_i64(gaps_ns + (gaps_ns / (count - 1)), unmeasured_ns) : 0;
+}
+
 void metrics_finish(struct metrics *metrics, int64_t sim_ns, struct run_result *result)
 {
     ASSERT(sim_ns >= 0);
@@ -479,6 +501,7 @@ void metrics_finish(struct metrics *metrics, int64_t sim_ns, struct run_result *
     cut_off_end(&metrics->cut_off, sim_ns, &result->latency);
     forget_cut_off(metrics, sim_ns, result);
     judge_availability(metrics, result);
+    result->gaps_ns = gaps_ns_of(metrics, result->measured_ns);
     result->offered = metrics->offered;
     result->attempts = metrics->attempts;
     result->ok = metrics->ok;

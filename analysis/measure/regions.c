@@ -176,6 +176,7 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
         region->cut_off = own->cut_off;
         region->up_ns = own->up_ns;
         region->measured_ns = own->measured_ns;
+        region->gaps_ns = own->gaps_ns;
         region->recovery_ns = goodput_recovery_recovery_ns(&recovery);
         region->latency = own->latency;
     }

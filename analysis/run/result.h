@@ -283,6 +283,7 @@ struct result_region {
     uint64_t cut_off;
     int64_t up_ns;
     int64_t measured_ns;
+    int64_t gaps_ns;
     int64_t recovery_ns;
     struct histogram latency;
 };
@@ -418,6 +419,7 @@ struct run_result {
     /* Time in availability windows: those that carried evidence, and those of them that were up. */
     int64_t up_ns;
     int64_t measured_ns;
+    int64_t gaps_ns;      /* the windows without requests between those; goodput counts them too */
     bool is_cut;          /* a limit of events or processor time ended it */
     uint64_t fault_total; /* that struck; `faults` holds the first RESULT_FAULTS_MAX */
     enum metastability metastability;
@@ -467,6 +469,7 @@ struct run_result {
 #define RESULT_RECOVERY_NO_FAULT (-2)
 #define RESULT_RECOVERY_UNKNOWN  (-3)
 #define RESULT_UNKNOWN_RECOVERY  "recovery.unknown" /* metric of a run that it is so of */
+#define RESULT_GAPS              "gaps_ns" /* a metric; that of a region appends its name */
 #define RESULT_VIOLATIONS_MAX    256
 #define RESULT_FAULTS_MAX        4096
 #define RESULT_EFFECTS_MAX       65536

@@ -60,7 +60,7 @@ static const struct field scalar_fields[] = {
     FIELD(seed), BELOW(verdict, VERDICT_COUNT), FIELD(reason), FIELD(digest), FIELD(events),
     FIELD(sim_ns), FIELD(offered), FIELD(attempts), FIELD(ok), FIELD(failed), FIELD(info),
     FIELD(unanswered), FIELD(cut_off), FIELD(dropped), FIELD(timeouts), FIELD(unwanted),
-    FIELD(up_ns), FIELD(measured_ns), FIELD(is_cut), FIELD(fault_total),
+    FIELD(up_ns), FIELD(measured_ns), FIELD(gaps_ns), FIELD(is_cut), FIELD(fault_total),
     BELOW(metastability, METASTABILITY_COUNT), FIELD(is_metastable), FIELD(baseline_per_1000s),
     FIELD(recovery_ns), FIELD(cpu_ns), FIELD(programs_cpu_ns), FIELD(boot_cpu_ns),
     FIELD(lag.state), FIELD(lag.until_ns), FIELD(lag.last_ns), FIELD(lag.name), FIELD(lag.text),
@@ -199,7 +199,7 @@ static const struct field moments_fields[] = {
 #define RECORD struct result_region
 static const struct field regions_fields[] = {
     FIELD(name), FIELD(offered), FIELD(attempts), FIELD(ok), FIELD(cut_off), FIELD(up_ns),
-    FIELD(measured_ns), FIELD(recovery_ns), FIELD(latency), {0}};
+    FIELD(measured_ns), FIELD(gaps_ns), FIELD(recovery_ns), FIELD(latency), {0}};
 #undef RECORD
 
 #define RECORD struct result_note
