@@ -66,7 +66,7 @@ expect_outcome 0 "$loss.chance < 0.001" -- run "${limit[@]}" "${few[@]}" $pair
 expect_outcome 0 "$loss.per_year | between(4; 4.1)" -- run $pair $with.SKIPS=1 --set availability.mttr=2m
 # Of three nodes, the successor is only sometimes the one that was away.
 three=(--set system.groups.main.nodes=3 "$with.SKIPS=1" "${few[@]}")
-expect_outcome 99 "$loss.per_year | between(1; 4.1)" 'claims("threshold").replay | endswith("+return")' -- run "${three[@]}" "${limit[@]}"
+expect_outcome 99 "$loss.per_year | between(1; 4.1)" 'claims("threshold").replay | contains("+return ")' -- run "${three[@]}" "${limit[@]}"
 episode=$(jq -r ".outcomes[0]$loss.episode" "$json")
 expect_replay 1 '.reason == "no-lost-acked-write"' -- replay "${three[@]}" "${check[@]}" --episode "$episode"
 # No seed has such an episode, so the check does not fail. It must not pass either. With a majority, no episode fails the last node.
