@@ -8,8 +8,8 @@ description: >
   the term conflict, processAppendEntry calls truncateWAL(ae.pterm, ae.pindex), which keeps the
   conflicting entry. The old leader applies it, and logs "skipping message" for the committed write
   with that sequence number. Two orderly stops make it the leader again, so that reads show the
-  loss. In the control, a follower is held back instead. Deleting the conflicting entry removes most
-  of the failures. nats-server pull request 5957 fixes a similar case.
+  loss. In the control, the delay is too short for an election. Deleting the conflicting entry removes
+  most of the failures. nats-server pull request 5957 fixes a similar case.
 labels: {class: defect, tier: server}
 system: {groups: {nats: {options: {compare: null}}}}
 time: {limit: 28s}
@@ -20,14 +20,14 @@ faults:
   - {name: lag, kind: NodeChaos, action: kill, gracePeriod: 1s, selector: {role: follower}, at: 10900ms, duration: 4s}
   - {name: leader-down, kind: NodeChaos, action: kill, gracePeriod: 1s, selector: {role: leader}, at: 14500ms, duration: forever}
 sweep:
-  faults.isolate.selector.role: [leader, follower]
+  faults.isolate.duration: [10s, 200ms]
 thresholds:
   success: ["rate > 5%"]
 expect:
   violated: [no-lost-acked-write]
-  cells: [role=leader]
+  cells: [duration=10s]
   library: nats-server ..2.10.22  # 2.10.23 has pull request 5957
 seeds: 2..10
 captions:
-  role=leader: isolated leader
-  role=follower: isolated follower
+  duration=10s: deposed leader
+  duration=200ms: briefly isolated leader
