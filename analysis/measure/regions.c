@@ -179,6 +179,11 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
         region->gaps_ns = own->gaps_ns;
         region->recovery_ns = goodput_recovery_recovery_ns(&recovery);
         region->latency = own->latency;
+        if (region->gaps_ns > 0) { /* the table of regions has no column for it */
+            char name[RESULT_METRIC_SIZE];
+            (void)snprintf(name, sizeof(name), RESULT_GAPS " %s", region->name);
+            result_add_metric(result, name, (double)region->gaps_ns);
+        }
     }
 }
 

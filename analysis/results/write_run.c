@@ -224,13 +224,6 @@ static bool add_metrics(struct results *results, int64_t run_id, const struct ru
     if (is_fine && result->gaps_ns > 0) {
         is_fine = write_metric(results, run_id, RESULT_GAPS, (double)result->gaps_ns, err);
     }
-    for (uint32_t i = 0; i < result->regions.count && is_fine; i++) {
-        const struct result_region *region = vec_at(&result->regions, i);
-        char name[sizeof(RESULT_GAPS) + RESULT_NAME_SIZE];
-        (void)snprintf(name, sizeof(name), RESULT_GAPS " %s", region->name);
-        is_fine = region->gaps_ns == 0 ||
-                  write_metric(results, run_id, name, (double)region->gaps_ns, err);
-    }
     for (uint32_t i = 0; i < result->metrics.count && is_fine; i++) {
         const struct result_metric *metric = vec_at(&result->metrics, i);
         is_fine = computation_is_metric(metric->name)

@@ -23,6 +23,12 @@ expect_outcome 0 "$is_true_rate" -- run --set 'load.users={vus: 1, thinkTime: 4s
 expect_outcome 0 'claims("threshold").value | between(0.49; 0.51)' -- \
     run --set 'load.users={rate: 0.5/s, arrivals: uniform, startTime: 100s, duration: 100s}'
 
+# Each region has its own seconds without a request.
+expect_outcome 0 '[claims("threshold").value] | (.[0] | between(0.19; 0.21)) and (.[1] | between(0.49; 0.51))' -- \
+    run --set 'regions={east: {at: [39, -77]}, west: {at: [45, -120]}}' --set system.region=east \
+    --set 'load={near: {region: east, rate: 0.2/s}, far: {region: west, rate: 0.5/s}}' \
+    --set 'thresholds={"goodput{region:east}": ["rate > 0.01/s"], "goodput{region:west}": ["rate > 0.01/s"]}'
+
 # A comparison with a baseline has the same figure.
 expect 0 -- run --set load.users.rate=0.2/s --out before
 expect_outcome 0 'claims("baseline") | select(.name == "goodput") | .observed | split("/")[0] | tonumber | between(0.19; 0.21)' -- \
