@@ -14,9 +14,7 @@
 
 #include "sim/base/base.h"
 #include "sim/spec/boot.h"
-#include "sim/spec/check_kind.h"
 #include "sim/spec/interference.h"
-#include "sim/spec/judging.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -114,20 +112,11 @@ static void name_worst_run(struct judging *judging, const struct limit *limit,
         claim->seed = episode->seed;
         claim->replay =
             query_replay_episode(judging->query, limit->cell, claim->seed, episode->label);
-        const struct asked_cell *cell = &judging->asked->cells[limit->cell];
-        struct arena *arena = &judging->outcome->arena;
-        /* Only with the check do `replay` and `shrink` look for the lost write. */
-        const bool needs_check = limit->spec->limit.metric == THRESHOLD_DATA_LOSS &&
-                                 !spec_has_check(cell->spec, SPEC_LOST_WRITES_CHECK);
-        /* It replaces the scenario's checks, which may have run commands. */
-        const bool has_digest =
-            strchr(episode->label, '+') == NULL && !(needs_check && cell->spec->check_count > 0);
-        if (!has_digest && cell->replay != NULL) {
-            claim->replay = arena_printf(arena, "%s --seed 0x%016llx --episode %s", cell->replay,
-                                         (unsigned long long)claim->seed, episode->label);
-        }
-        if (needs_check && claim->replay[0] != '\0') {
-            claim->replay = arena_printf(arena, "%s " SPEC_LOST_WRITES_OPTION, claim->replay);
+        const char *command = judging->asked->cells[limit->cell].replay;
+        if (strchr(episode->label, '+') != NULL && command != NULL) {
+            claim->replay = /* it has no stored digest */
+                arena_printf(&judging->outcome->arena, "%s --seed 0x%016llx --episode %s", command,
+                             (unsigned long long)claim->seed, episode->label);
         }
         return;
     }

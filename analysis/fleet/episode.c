@@ -17,6 +17,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/fault/fleet.h"
+#include "sim/spec/check_kind.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/part.h"
@@ -421,7 +422,7 @@ bool episode_evaluates(const struct run_spec *spec, const struct spec_check *che
     bool evaluates =
         check->word == SPEC_ALWAYS && (check->command == NULL || check->command->is_at_end) &&
         !episode_needs_readiness(spec, check) &&
-        !(spec->fleet.episodes.tolerates_loss && strcmp(check->name, "no-lost-acked-write") == 0);
+        !(spec->fleet.episodes.tolerates_loss && strcmp(check->name, SPEC_LOST_WRITES_CHECK) == 0);
     for (uint32_t i = 0; i < ARRAY_COUNT(excluded); i++) {
         evaluates = evaluates && strcmp(check->name, excluded[i]) != 0;
     }
@@ -584,6 +585,10 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
     episode_derive_base(spec, episode_end_ns(spec, &planned) + episode_deadline_ns(spec), arena,
                         derived);
     keep_checks(spec, arena, derived);
+    if (planned.checks_loss && !spec_has_check(derived, SPEC_LOST_WRITES_CHECK)) {
+        derived->checks[derived->check_count++] =
+            (struct spec_check){.word = SPEC_ALWAYS, .name = SPEC_LOST_WRITES_CHECK};
+    }
     derived->warmup_ns += planned.delay_ns;
     derived->fleet.episodes.checks_return = checks_return;
     derived->fleet.episodes.run = (struct spec_episode_run){

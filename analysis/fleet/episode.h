@@ -121,6 +121,7 @@ struct episode {
     int64_t down_ns; /* for which `down` is away; 0: until the repair */
     int64_t away_ns; /* the same for `lost` */
     bool loses_unsynced;
+    bool checks_loss; /* its run has the check for lost writes, even if the scenario lacks it */
     int64_t window_ns;
     /* The window may end early after this time, and this many events (sim/fault/episode_watch.h).
      */

@@ -226,6 +226,17 @@ static const char *check_in_episode(const struct run_spec *spec, const char *nam
     return name;
 }
 
+/* True if the name is that of a check or threshold about an outage, and not about lost writes. */
+static bool names_outage(const struct run_spec *spec, const char *name)
+{
+    bool names_loss = false;
+    for (uint32_t i = 0; name != NULL && i < spec->threshold_count; i++) {
+        names_loss |= spec->thresholds[i].limit.metric == THRESHOLD_DATA_LOSS &&
+                      crossing_is_named(&spec->thresholds[i], name);
+    }
+    return name != NULL && !names_loss && check_in_episode(spec, name) == NULL;
+}
+
 struct episode_run {
     const struct cell *cell;
     const struct episode *episode;
@@ -255,6 +266,9 @@ static int shrink_episode(const struct arguments *arguments, const struct failur
     if (!plan_episode(failure, label, &episode)) {
         return EXIT_USAGE;
     }
+    const char *asked = arguments->failure.check;
+    episode.checks_loss &=
+        !names_outage(&failure->cell->spec, asked != NULL ? asked : failure->threshold);
     diag_init(&diag);
     int status = EXIT_USAGE;
     if (episode_scenario_open(&scenario, failure->cell, &episode, &diag)) {

@@ -6,6 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/check_kind.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/lookup.h"
 #include "sim/worker/run/seed_run.h"
@@ -84,9 +85,10 @@ static const struct yaml_node *without_period(const struct yaml_node *check, str
 }
 
 /* The normalized scenario lists the checks in the order of the spec. */
-static const struct yaml_node *list_checks(const struct yaml_node *tree,
-                                           const struct run_spec *spec, struct arena *arena)
+static const struct yaml_node *list_checks(const struct run_spec *spec,
+                                           const struct run_spec *derived, struct arena *arena)
 {
+    const struct yaml_node *tree = yaml_parse_own(derived->canonical, arena);
     const struct yaml_node *own = tree_edit_at(tree, "checks");
     const struct yaml_node **items = (const struct yaml_node **)arena_alloc_array(
         arena, spec->check_count + 1, sizeof(const struct yaml_node *));
@@ -96,6 +98,9 @@ static const struct yaml_node *list_checks(const struct yaml_node *tree,
             items[count++] = spec->checks[i].command != NULL ? without_period(own->items[i], arena)
                                                              : own->items[i];
         }
+    }
+    if (count < derived->check_count) { /* the episode has added it */
+        items[count++] = tree_edit_with(arena, NULL, "always", SPEC_LOST_WRITES_CHECK);
     }
     return tree_edit_list(arena, items, count);
 }
@@ -143,9 +148,8 @@ bool episode_scenario_open(struct episode_scenario *scenario, const struct cell 
         &derived, &result, episode_evidence_from_ns(&cell->spec, episode, &view), &scenario->arena);
     ASSERT(tree != NULL);
     if (derived.check_count > 0) {
-        const struct yaml_node *own = yaml_parse_own(derived.canonical, &scenario->arena);
         tree = tree_edit_put_node(&scenario->arena, tree, "checks",
-                                  list_checks(own, &cell->spec, &scenario->arena));
+                                  list_checks(&cell->spec, &derived, &scenario->arena));
     }
     scenario->digest = result.digest;
     client_view_release(&view);

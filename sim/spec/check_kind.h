@@ -21,8 +21,6 @@
 #define SPEC_LOST_WRITES_CHECK "no-lost-acked-write"
 #define SPEC_OUTAGE_CHECK      "requests-recover"
 #define SPEC_RECOVERS_CHECK    "recovers" /* an `eventually` without a name */
-/* For the command lines that squall prints. */
-#define SPEC_LOST_WRITES_OPTION "--set 'checks=[always: " SPEC_LOST_WRITES_CHECK "]'"
 /* An episode that does not recover violates the first. If a repair ends its outage, it violates the
  * second instead (sim/worker/episode/episode_run.h). */
 #define EPISODE_CHECK         "metastable-candidate"

@@ -92,10 +92,9 @@ static void tell_episode(const struct seed_request *run, const struct replayed_e
     if (result->lag.text[0] != '\0') {
         text_printf(out, "  NOT AS BEFORE: %s\n", result->lag.text);
     }
-    if (replayed->harm.has_lost_writes &&
-        !spec_has_check(&run->cell->spec, SPEC_LOST_WRITES_CHECK)) {
-        text_add(out, "  LOST WRITES: this episode lost acknowledged writes. To see one, add\n"
-                      "  " SPEC_LOST_WRITES_OPTION "\n");
+    if (replayed->harm.has_lost_writes && !spec_has_check(run->spec, SPEC_LOST_WRITES_CHECK)) {
+        text_add(out, "  LOST WRITES: this episode lost acknowledged writes. To see one, add a\n"
+                      "  threshold on 'data-loss' to the scenario.\n");
     }
     if (row.outage_ns < 0) {
         text_add(out, "  The outage is negative, because it omits the time without a quorum.\n");

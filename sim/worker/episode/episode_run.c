@@ -809,10 +809,12 @@ struct episode episode_find(const struct cell *cell, const struct episode_id *id
     result_init(&record);
     runner_init_watched(&finding.runner, NULL, 0, RUNNER_CLOCK_OFF);
     episode_runner_init(runner);
-    const struct episode episode =
+    const bool limits_loss = episode_has_loss_limit(&cell->spec);
+    struct episode episode =
         observe((struct observing){runner, &cell->spec, .record = &record,
-                                   .needs_only_times = harm == NULL},
+                                   .needs_only_times = harm == NULL && !limits_loss},
                 id);
+    episode.checks_loss = limits_loss && episode_fact(&record, EPISODE_HAS_LOSS) != 0;
     if (harm != NULL) {
         decide_state(&finding, id, &record);
         harm->failure = episodes_failure_of(&cell->spec, id, &record);

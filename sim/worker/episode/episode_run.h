@@ -108,7 +108,8 @@ struct episode_harm {
 };
 
 /* The same episode for a command that repeats it. Finding automatic times takes runs. Unless
- * `harm` is NULL, further runs decide it (episodes_failure_of). */
+ * `harm` is NULL, further runs decide it (episodes_failure_of). An episode that counts against a
+ * threshold on `data-loss` gets the check for lost writes, so that the command shows one. */
 struct episode episode_find(const struct cell *cell, const struct episode_id *id,
                             struct episode_harm *harm);
 

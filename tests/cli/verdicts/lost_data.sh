@@ -44,7 +44,15 @@ expect_outcome 99 "$loss | .chance_low < 0.33 and .chance_high > 0.33" -- run "$
 # The printed command shows a lost write, although the scenario has no check.
 lossy=$(jq -r '.outcomes[0].claims[] | select(.kind == "threshold").replay' "$json")
 expect_replay 1 '.reason == "no-lost-acked-write"' -- typed "$lossy"
-expect 0 'no-lost-acked-write' -- typed "${lossy% --set *}"
+# The shrunk scenario keeps that loss, and not the outage of the same episode, unless the outage is asked for.
+for source in "${lossy#squall replay }" "out/store --allow-processes"; do
+    rm -rf small small.yaml
+    typed "squall shrink $source -q -o small.yaml" >/dev/null
+    expect_outcome 1 'check("no-lost-acked-write").fail == 1' -- squall run small.yaml --allow-processes --out small
+done
+rm -rf small small.yaml
+typed "${lossy/ replay / shrink } --check metastable-candidate -q -o small.yaml" >/dev/null
+expect_outcome 99 '[check("no-lost-acked-write")] == []' -- squall run small.yaml --allow-processes --out small
 # A new threshold does not reuse the few stored episodes. Even 60 cannot establish 1%, so the claim states their reach.
 expect_outcome 0 "$loss | .chance == 0 and .chance_high > 0.9" -- run --out sound
 expect_outcome 0 "$loss | .chance == 0 and (.chance_high | between(0.2; 0.22))" 'claims("threshold").observed | contains("21%")' -- \
@@ -66,7 +74,7 @@ expect_outcome 0 "$loss.chance < 0.001" -- run "${limit[@]}" "${few[@]}" $pair
 expect_outcome 0 "$loss.per_year | between(4; 4.1)" -- run $pair $with.SKIPS=1 --set availability.mttr=2m
 # Of three nodes, the successor is only sometimes the one that was away.
 three=(--set system.groups.main.nodes=3 "$with.SKIPS=1" "${few[@]}")
-expect_outcome 99 "$loss.per_year | between(1; 4.1)" 'claims("threshold").replay | contains("+return ")' -- run "${three[@]}" "${limit[@]}"
+expect_outcome 99 "$loss.per_year | between(1; 4.1)" 'claims("threshold").replay | endswith("+return")' -- run "${three[@]}" "${limit[@]}"
 episode=$(jq -r ".outcomes[0]$loss.episode" "$json")
 expect_replay 1 '.reason == "no-lost-acked-write"' -- replay "${three[@]}" "${check[@]}" --episode "$episode"
 # No seed has such an episode, so the check does not fail. It must not pass either. With a majority, no episode fails the last node.
