@@ -227,8 +227,12 @@ static const char *write_change(const struct changes *changes, const struct chan
     if (change->word == WORD_SAME) {
         return "";
     }
-    if (isfinite(change->value) && isfinite(change->interval.low) &&
-        isfinite(change->interval.high)) {
+    /* The interval ignores the other comparisons and is too narrow for a few seeds, so it can
+     * exclude 0 although the change is not significant. */
+    if (isfinite(change->value) && change->word == WORD_UNCLEAR) {
+        amount = arena_printf(arena, " %+.3g%%,", 100 * change->value);
+    } else if (isfinite(change->value) && isfinite(change->interval.low) &&
+               isfinite(change->interval.high)) {
         amount = arena_printf(arena, " %+.3g%% (95%% CI %+.3g%% to %+.3g%%),", 100 * change->value,
                               100 * change->interval.low, 100 * change->interval.high);
     }

@@ -298,6 +298,22 @@ TEST(baseline, a_few_seeds_that_differ_tell_nothing)
     CHECK_EQUAL(status_of(&before, &now, "7 ... 0"), EXIT_HELD);
 }
 
+/* The interval of so few seeds excludes 0, which would contradict the text. */
+TEST(baseline, an_insignificant_change_has_no_interval_in_its_text)
+{
+    struct side before = usual;
+    struct side now = usual;
+    struct bench bench;
+    before.last = now.last = 4;
+    now.digests = 5000;
+    now.latency_us = 2 * usual.latency_us;
+    CHECK_EQUAL(compare(&bench, HEAD, &before, &now), EXIT_HELD);
+    const struct outcome_claim *claim = find_topic(&bench, "unclear");
+    CHECK(claim->interval.low > 0);
+    CHECK(strstr(claim->observed, "95%") == NULL);
+    close_bench(&bench);
+}
+
 /* As where the load ends too early to tell. */
 TEST(baseline, a_recovery_that_is_not_known_is_none_that_never_came)
 {
