@@ -425,8 +425,10 @@ static void say_all(struct answering *answering)
                        outcome->inconclusive == 1 ? "was" : "were");
         }
         if (outcome->missing > 0 && (decisive == NULL || decisive->kind != OUTCOME_SEEDS)) {
-            answer_say(answering, "only %lld of %s were completed", (long long)outcome->runs,
-                       answer_total(answering, (int64_t)outcome->asked));
+            const bool is_enough = outcome->needed == 0 && answering->asked->runs_min > 0;
+            answer_say(answering, "%s%lld of %s were completed%s", is_enough ? "" : "only ",
+                       (long long)outcome->runs, answer_total(answering, (int64_t)outcome->asked),
+                       is_enough ? ", which meets --min-runs" : "");
         }
     }
     answer_provisional(answering);

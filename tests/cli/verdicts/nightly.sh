@@ -26,7 +26,7 @@ night()
     eval "${line/'$(date +%s)'/$1}" '"${@:2}"'
 }
 db=out/store/results.sqlite
-expect 0 -- night 1800000000
+expect 0 'were completed, which meets --min-runs' -- night 1800000000
 first=$(rows $db 'SELECT max(seed) FROM run')
 expect 1 no-lost-acked-write -- night 1800000001 --set system.options.synchronous=off --out next --fail-fast
 expect 0 -- test "$(rows next/results.sqlite "SELECT count(*) FROM run WHERE seed <= '$first'")" = 0
