@@ -447,17 +447,11 @@ static const char *conditions_of(struct answering *answering)
                               (long long)(injected - answering->outcome->inconclusive), faults);
 }
 
-/* The answer is about the application, so it omits the bugs of images. */
-static bool is_known_bug(const struct outcome_finding *finding)
-{
-    return finding->is_accepted && !finding->is_of_image;
-}
-
 static const struct outcome_finding *known_bug_of(const struct outcome_findings *findings)
 {
     for (uint32_t i = 0; i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (is_known_bug(finding)) {
+        if (finding_is_known_bug(finding)) {
             return finding;
         }
     }
@@ -473,7 +467,7 @@ void answer_known_bug(struct answering *answering)
     }
     unsigned count = 0;
     for (uint32_t i = 0; i < findings->count; i++) {
-        count += is_known_bug(&findings->items[i]);
+        count += finding_is_known_bug(&findings->items[i]);
     }
     /* The number of runs is that of one signature, and must not read as that of all. */
     const char *subject =

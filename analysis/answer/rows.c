@@ -192,12 +192,11 @@ static struct row_fact nodes_of(struct answering *answering, uint32_t index)
     const char *replicas = is_single ? "" : "; replicas not compared";
     bool differ = false;
     const bool has_died = answering->figures->cells[index].has_died;
-    /* The outcome omits an unlisted `compare` check that only known bugs have violated. */
-    for (uint32_t i = 0; i <= outcome->check_count; i++) {
-        const char *name = i < outcome->check_count ? outcome->checks[i].name : SPEC_AGREES_CHECK;
-        const struct check_row *row = figures_check(answering->figures, index, name);
-        if (row != NULL && !differ &&
-            (check_has(name, CHECK_OF_REPLICAS) || strcmp(name, SPEC_AGREES_CHECK) == 0)) {
+    for (uint32_t i = 0; i < answering->figures->rows.count && !differ; i++) {
+        const struct check_row *row = vec_at(&answering->figures->rows, i);
+        const bool compares_replicas =
+            check_has(row->name, CHECK_OF_REPLICAS) || strcmp(row->name, SPEC_AGREES_CHECK) == 0;
+        if (row->cell == index && compares_replicas) {
             differ = row->violated + row->known > 0;
             replicas = differ                                      ? "; replicas differ"
                        : row->comparisons > 0 && row->unknown == 0 ? "; replicas agree"
@@ -283,7 +282,7 @@ static const char *known_bugs_of(struct answering *answering)
     const char *list = NULL;
     for (uint32_t i = 0; i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (finding->is_accepted && !finding->is_of_image) {
+        if (finding_is_known_bug(finding)) {
             list = arena_printf(
                 answering->arena, "%s%s'%s' in %lld of %s%s", list != NULL ? list : "",
                 list != NULL ? "; " : "", arena_one_line(answering->arena, finding->signature),

@@ -56,6 +56,12 @@ struct outcome_finding {
     uint32_t group_count; /* of those with runs */
 };
 
+/* True for a known bug of the application. Those of images do not count. */
+static inline bool finding_is_known_bug(const struct outcome_finding *finding)
+{
+    return finding->is_accepted && !finding->is_of_image;
+}
+
 struct outcome_findings {
     struct outcome_finding
         *items; /* new ones first, then by `has_one_outage` and `first_in`, the largest first */

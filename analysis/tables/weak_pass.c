@@ -115,8 +115,7 @@ static const char *find_accepted(struct tabling *tabling, struct outcome_reach *
         const struct outcome_finding *finding = &outcome->findings->items[i];
         /* A repetition has made up for a spoiled run, and one lost call hides no other. */
         const int64_t hiding = finding->runs - finding->spoiled_runs;
-        const bool is_frequent =
-            finding->is_accepted && !finding->is_of_image && hiding * 2 > outcome->runs;
+        const bool is_frequent = finding_is_known_bug(finding) && hiding * 2 > outcome->runs;
         for (uint32_t k = 0; is_frequent && k < spec->known_count; k++) {
             const char *pattern = spec->known[k].signature;
             const bool names_call =
