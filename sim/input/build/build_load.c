@@ -67,6 +67,18 @@ static const struct executor_row executor_rows[] = {
     {"replay", " replay ", " replay duration "},
 };
 
+/* A ramp has its own keys for the level at which it starts. */
+static const char *advice_for(const char *spaced_key, const struct executor_row *row)
+{
+    if (strcmp(spaced_key, " rate ") == 0 && strstr(row->allowed, " startRate ") != NULL) {
+        return ": write 'startRate' for the rate before the first stage";
+    }
+    if (strcmp(spaced_key, " vus ") == 0 && strstr(row->allowed, " startVUs ") != NULL) {
+        return ": write 'startVUs' for the users before the first stage";
+    }
+    return "";
+}
+
 static void check_executor_keys(struct build *build, struct view load,
                                 const struct executor_row *row)
 {
@@ -79,7 +91,8 @@ static void check_executor_keys(struct build *build, struct view load,
         bool is_there = view_has(load, keys[index]);
         if (is_there && strstr(row->allowed, spaced) == NULL) {
             build_complain(build, load, keys[index], MISTAKE_INAPPLICABLE_KEY,
-                           "'%s' is not valid for the executor '%s'", keys[index], row->name);
+                           "'%s' is not valid for the executor '%s'%s", keys[index], row->name,
+                           advice_for(spaced, row));
         }
         const bool is_replaced = index == 0 && view_has(load, "utilization");
         if (is_there && is_replaced) {
