@@ -12,6 +12,7 @@
 #include "sim/process/host/stack/waits.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define NAMED_MAX 8 /* threads in a message */
 #define NOTED_MAX 2 /* threads in a note */
@@ -95,6 +96,8 @@ static void add_long_wait(const struct stack_thread *thread, struct text *out)
     const char *function = find_function(thread);
     char duration[32];
     if (stacks_is_goroutine(thread)) {
+        const char *slash = strrchr(function, '/'); /* the import path would fill the room */
+        function = slash != NULL ? slash + 1 : function;
         text_add(out, "a goroutine");
     } else {
         text_printf(out, "thread %" PRId32, thread->tid);
