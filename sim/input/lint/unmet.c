@@ -242,8 +242,7 @@ static bool episodes_keep_faults(const struct run_spec *spec)
     return keep_all;
 }
 
-/* True if an automatic calculation would decide whether the system under the load is good enough.
- */
+/* True if the default estimator would judge the system by a calculation, without its load. */
 static bool judges_unrun_code(const struct run_spec *spec)
 {
     const struct spec_fleet *fleet = &spec->fleet;
