@@ -19,7 +19,16 @@ static const char *duration_text(struct arena *arena, int64_t ns)
     return arena_strdup(arena, units_format_duration(ns, text, sizeof(text)));
 }
 
-static const struct yaml_node *loss_item(const struct result_fault *loss, struct arena *arena)
+/* The lost nodes of an episode return for its final reads. A violated check may need those reads,
+ * while an outage must not end with a repair. */
+static bool returns(const struct result_fault *loss, const struct run_result *result)
+{
+    return loss->end_ns != INT64_MAX &&
+           (strcmp(loss->name, EPISODE_FAULT_BACK) == 0 || result_first_violation(result) != NULL);
+}
+
+static const struct yaml_node *loss_item(const struct result_fault *loss,
+                                         const struct run_result *result, struct arena *arena)
 {
     const struct yaml_node *item =
         tree_edit_with(arena, NULL, "name", loss->name + strlen(EPISODE_FAULT_PREFIX));
@@ -33,10 +42,9 @@ static const struct yaml_node *loss_item(const struct result_fault *loss, struct
         item = tree_edit_with(arena, item, "clients", "true");
     }
     item = tree_edit_with(arena, item, "at", duration_text(arena, loss->start_ns));
-    const bool returns = strcmp(loss->name, EPISODE_FAULT_BACK) == 0 && loss->end_ns != INT64_MAX;
-    return tree_edit_with(arena, item, "duration",
-                          returns ? duration_text(arena, loss->end_ns - loss->start_ns)
-                                  : "forever");
+    return tree_edit_with(
+        arena, item, "duration",
+        returns(loss, result) ? duration_text(arena, loss->end_ns - loss->start_ns) : "forever");
 }
 
 static const struct yaml_node *planned_item(const struct run_spec *derived,
@@ -72,7 +80,7 @@ static const struct yaml_node *list_faults(const struct yaml_node *tree,
         if (strcmp(fault->name, EPISODE_FAULT_PLANNED) == 0) {
             items[count++] = planned_item(derived, fault, arena);
         } else if (strncmp(fault->name, EPISODE_FAULT_PREFIX, strlen(EPISODE_FAULT_PREFIX)) == 0) {
-            items[count++] = loss_item(fault, arena);
+            items[count++] = loss_item(fault, result, arena);
         }
     }
     return tree_edit_list(arena, items, count);

@@ -50,6 +50,8 @@ for source in "${lossy#squall replay }" "out/store --allow-processes"; do
     typed "squall shrink $source -q -o small.yaml" >/dev/null
     expect_outcome 1 'check("no-lost-acked-write").fail == 1' -- squall run small.yaml --allow-processes --out small
 done
+# Its only node returns for the final reads, so it passes once the store is sound.
+expect 0 -- squall run small.yaml --allow-processes --out fixed $with.REWRITE_MS=0
 rm -rf small small.yaml
 typed "${lossy/ replay / shrink } --check metastable-candidate -q -o small.yaml" >/dev/null
 expect_outcome 99 '[check("no-lost-acked-write")] == []' -- squall run small.yaml --allow-processes --out small
