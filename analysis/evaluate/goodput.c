@@ -75,10 +75,11 @@ void goodput_load(struct outcome *outcome, struct query *query)
         }
     }
     const bool is_sweep = outcome->cell_count > 1;
+    const bool is_sparse = goodput->peak > 0 && goodput->peak < 0.995;
+    const int decimals = is_sparse ? 2 : goodput->peak < 9.95 ? 1 : 0; /* 2 digits */
     answer->rows[TOPIC_GOODPUT] = arena_one_line(
         query->arena,
-        arena_printf(query->arena, "up to %.*f/s, over %.4g s of seed %" PRIu64 "%s%s",
-                     goodput->peak < 9.95, goodput->peak, (double)series.end_ns / 1e9,
-                     goodput->seed, is_sweep ? " with " : "",
-                     is_sweep ? outcome->cells[goodput->cell].name : ""));
+        arena_printf(query->arena, "up to %.*f/s, over %.4g s of seed %" PRIu64 "%s%s", decimals,
+                     goodput->peak, (double)series.end_ns / 1e9, goodput->seed,
+                     is_sweep ? " with " : "", is_sweep ? outcome->cells[goodput->cell].name : ""));
 }
