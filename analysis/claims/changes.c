@@ -497,7 +497,7 @@ static void claim_pairs(const struct changes *changes)
     const bool is_few = tests_runs && seeds < SEEDS_MIN;
     const char *power =
         is_few
-            ? arena_printf(arena, "Metrics were not compared, because that needs at least %d %s.",
+            ? arena_printf(arena, "No change of a metric can be significant with fewer than %d %s.",
                            SEEDS_MIN, pairs->block > 1 ? "boots" : "seeds")
         : !tests_runs ? ""
         : (double)seeds <= DEFECTS_SEEN
