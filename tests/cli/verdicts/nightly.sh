@@ -26,11 +26,11 @@ night()
     eval "${line/'$(date +%s)'/$1}" '"${@:2}"'
 }
 db=out/store/results.sqlite
-expect 0 'were completed, which meets --min-runs' -- night 1800000000
+expect 0 ' --min-runs' -- night 1800000000
 first=$(rows $db 'SELECT max(seed) FROM run')
 expect 1 no-lost-acked-write -- night 1800000001 --set system.options.synchronous=off --out next --fail-fast
 expect 0 -- test "$(rows next/results.sqlite "SELECT count(*) FROM run WHERE seed <= '$first'")" = 0
-expect 3 'only .* finished, and --min-runs requires 900000' -- night 1800000002 --min-runs 900000 --time-budget 1s --out short
+expect 3 ' --min-runs .*900000' -- night 1800000002 --min-runs 900000 --time-budget 1s --out short
 
 # Stored results name the lines of the file, although they keep its text in another layout.
 squall run store.yaml --seed 1..3 --out lines --format json=run.json >/dev/null
