@@ -6,15 +6,16 @@ description: >
   for its vote comes back with its term but without its vote, and votes for another candidate of the same term. Late
   messages and short crashes make it happen.
 labels: {plant: vote-not-persisted, check: raft.vote-once}
-time: {limit: 20s}
+time: {limit: 30s}
+system: {options: {groupCommit: true}}  # the commit stall of libraft 0.15 would let no request succeed
 network:
   default: {latency: 20ms, jitter: 60ms, order: any}
 faults:
   - {name: crashes, kind: NodeChaos, action: kill, mode: one, every: {mean: 150ms, distribution: exponential}, duration: 10ms, between: [1s, 19s]}
+client: {timeout: 2s, deadline: 5s}  # the links are slow
 checks:
   - always: {invariant: raft.vote-once}
 knownDefects:
   - {check: raft.stays-available, library: "libraft 0.15.0", reason: "follows from the false acknowledgement (defects/false-acknowledgement)"}
-accept: [untested-load: steady]  # the commit stall of libraft 0.15 stops the requests, but not the elections
 expect: {violated: [raft.vote-once, "crash:SIGSEGV"]}
 seeds: 1..50
