@@ -39,9 +39,12 @@ EXCEPTIONS = (
     (r"sim/import/deployment/connection_cases\.c", r"^\0?local sizes|^sum\(\)", "Lua and shell scripts"),
     (r"sim/process/deploy/session\.c", r"^if \[", "a shell script"),
     (r"sim/process/protocol/postgres_transaction\.c", r"^no encryption$", "matches PostgreSQL"),
+    (r"sim/process/protocol/etcd\.c", r"^(authentication|user name) is |^revision (of|in) |^not supported for ",
+     "matches etcd's errors"),
     (r"analysis/results/software_rows\.h", "cpuid", "the stored description of a host's CPU"),
     (r"sim/input/redaction\.c|sim/base/host_view\.h", r"# (Secrets|The files)", "marks of stored scenarios"),
     (r"analysis/claims/changes\.c", r"^downtime of %s$", "the name of a claim in JSON"),
+    (r"analysis/outcome/findings\.h", r"^(no crash|a crash|a power loss|a disk fault)", "the groups of runs in JSON"),
     (r"analysis/fleet/data_loss\.c", r"^\0lost disks$", "a cause in JSON"),
     (r"analysis/answer/answer_checks\.c", r"^out of memory$", "matches a failure signature"),
     (r"sim/spec/versions\.h|analysis/answer/", r"^\0 or $|^%s or %s$", "the same strings join the values of `library`"),
@@ -91,6 +94,8 @@ STRING = r'"(?:\\.|[^"\\\n])*"'
 TOKEN = re.compile(rf"/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\\n])+'"
                    rf"|((?:\b[A-Z]\w+\s+)?{STRING}(?:[\s\\]*(?:{STRING}|[A-Z]\w+\b(?!\()))*)", re.DOTALL)
 MACRO = "\0"
+# The name of a random stream decides its values, and so reaches digests.
+STREAM = re.compile(r"\b(?:rng_stream|hash_text)\([^;]*")
 
 
 def literals(source: str) -> Iterator[str]:
@@ -114,7 +119,9 @@ def read_sources() -> tuple[set[str], set[str]]:
     paths = (path for folder in SOURCES for path in (ROOT / folder).rglob("*") if path.suffix in (".c", ".h", ".def"))
     for path in paths:
         exceptions = [text for file, text, _ in EXCEPTIONS if re.search(file, str(path.relative_to(ROOT)))]
-        for literal in literals(path.read_text("latin-1")):
+        source = path.read_text("latin-1")
+        kept.update(name for call in STREAM.findall(source) for name in literals(call))
+        for literal in literals(source):
             stays = " " not in literal or CODE.search(literal) or any(re.search(text, literal) for text in exceptions)
             # The compiler turns printf("text\n") into puts("text").
             (kept if stays else prose).update((literal, literal.removesuffix("\n")))
