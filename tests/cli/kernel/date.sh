@@ -41,7 +41,7 @@ done
 compile -o server "$root/tests/cli/http/server.c"
 node '[ -e made ] || date -u +made=%Y >made; cat made; exec $SERVER' 'cacheFirstBoot: true, ready: {port: 80}, environment: {SERVER: ./server}'
 for year in 2030 2031; do
-    expect 0 "made=$year" 'starts .* cached' -- replay --set "time.date=$year-03-01"
+    expect 0 "made=$year" 'node .* disk .* cached' -- replay --set "time.date=$year-03-01"
 done
 
 # ---------------------------------------------------------------------------------------------- certificates

@@ -97,6 +97,6 @@ checks: [always: no-lost-acked-write]
 seeds: 1..5
 END
 expect 1 -- run --restart --fail-fast
-expect 1 'GUILTY.* [0-9]+ of [0-9]+ bytes' '\[cut.*PUT /[0-9] [0-9]{1,11} ->' 'update key [0-9] := [0-9]+ -> error' -- squall replay out/s --allow-processes
+expect 1 'GUILTY.* [0-9]+ [a-z]+ [0-9]+ bytes' '\[cut.*PUT /[0-9] [0-9]{1,11} ->' 'update key [0-9] := [0-9]+ -> error' -- squall replay out/s --allow-processes
 
 finish

@@ -20,7 +20,7 @@ expect 0 'with linespoints' -- cat out/zones/report/plot/fleet-downtime.gp
 # The zones fit any number of nodes, and an even number is worse than one less.
 sed 's/\[3, 5\]/[1, 2, 3, 4, 5]/' zones.yaml >all.yaml
 expect 0 -- squall run all.yaml --out all --format json=all.json
-snapshot gains grep -E ' [0-9] to [0-9] '
+snapshot gains grep -E 'majority +[0-9] [a-z]{2} [0-9] '
 json all.json 'outcome.downtime[3].gain | .from_replicas == 3 and .seconds_per_year.value < -3600'
 holds 'every count agrees with an enumeration' python3 known.py all.json 'len(rows) == 5 and all(near(value(r), total(r)) for r in rows)'
 expect 0 -- squall report all
