@@ -395,6 +395,18 @@ static void say_denial(struct answering *answering)
     }
 }
 
+/* A load that the scenario accepts as untested need not succeed after the faults. */
+static bool has_waived_load(const struct run_spec *spec)
+{
+    const char *word = interference_row_of(INTERFERENCE_UNTESTED_LOAD)->word;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (spec_accepts(spec, word, spec->loads[i].name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void say_all(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -411,7 +423,10 @@ static void say_all(struct answering *answering)
                outcome->status == EXIT_HELD && !outcome->has_expected_failure) {
         answer_head(answering, "the regression test did not fail in %s",
                     answer_runs(answering, outcome->runs));
-        answer_say(answering, "its faults and requests happened, and the system is alive");
+        answer_say(answering, "its faults and requests happened, %s",
+                   has_waived_load(answering->asked->cells[0].spec)
+                       ? "but the system may be dead, because `accept` has `untested-load`"
+                       : "and the system is alive");
     } else if (decisive != NULL && (outcome->runs == 0 || is_about_setup(decisive))) {
         answer_claim(answering, decisive);
         say_checks(answering);

@@ -33,6 +33,9 @@ expect 0 -- squall run s.yaml --restart --set 'regression.served=[writes/update]
 # A slow disk makes the store as good as dead, unless its clients are patient.
 lacks writes --set disk.default.fsync=2s --set client.timeout=1s
 expect_replay 3 '.reason == "untested-regression"' -- squall replay s.yaml --set disk.default.fsync=2s --set client.timeout=1s
+# The summary must not call it alive only because the scenario accepts its dead load.
+expect 0 -- squall run s.yaml --restart --set disk.default.fsync=2s --set client.timeout=1s --set 'accept=[untested-load]'
+snapshot waived answer
 patient=(--restart --set disk.default.fsync=2s --set client.timeout=1m --set client.deadline=1m --set regression.within=2m)
 advice_works untested-regression squall run s.yaml "${patient[@]}"
 expect 0 -- squall run s.yaml "${patient[@]}"
