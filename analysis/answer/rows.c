@@ -293,6 +293,22 @@ static const char *known_bugs_of(struct answering *answering)
     return list;
 }
 
+static const char *faults_of(struct answering *answering, const char *faults)
+{
+    const struct outcome *outcome = answering->outcome;
+    const char *total = answer_total(answering, outcome->runs);
+    long long with_fault = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        with_fault += outcome->cells[i].struck;
+    }
+    if (outcome->runs == 1) {
+        return faults;
+    }
+    return with_fault > 0 && with_fault < outcome->runs
+               ? arena_printf(answering->arena, "in %lld of %s: %s", with_fault, total, faults)
+               : arena_printf(answering->arena, "in %s: %s", total, faults);
+}
+
 /* An estimate and an outage test have their own tables. */
 void answer_rows(struct answering *answering)
 {
@@ -309,11 +325,7 @@ void answer_rows(struct answering *answering)
     rows[TOPIC_FAULTS] = "none";
     for (uint32_t i = 0; outcome->tested != NULL && i < outcome->tested->line_count; i++) {
         if (strcmp(outcome->tested->lines[i].topic, outcome_topic_name(TOPIC_FAULTS)) == 0) {
-            rows[TOPIC_FAULTS] = outcome->runs == 1
-                                     ? outcome->tested->lines[i].text
-                                     : arena_printf(answering->arena, "in %s: %s",
-                                                    answer_total(answering, outcome->runs),
-                                                    outcome->tested->lines[i].text);
+            rows[TOPIC_FAULTS] = faults_of(answering, outcome->tested->lines[i].text);
         }
     }
 }

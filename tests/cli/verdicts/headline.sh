@@ -26,6 +26,9 @@ expect_outcome 1 "$topics"' == ["requests", "goodput", "latency", "recovery", "w
     '.answer.goodput | .step_s * (.per_second | length) > 2.99 and (.per_second[0] | between(40; 60))' \
     '((.answer.goodput | .step_s * (.per_second | add)) - .cells[0].ok | fabs) < 2' -- command squall run off.yaml
 snapshot lost no_numbers
+# The row of the faults does not count the runs that had none.
+expect_outcome 1 'numbers_in(.answer.rows[] | select(.topic == "faults").text)[:2] == [.cells[0].fail, 6]' '.cells[0].fail < 6' -- \
+    squall run off.yaml --seed 1..6 --set swarm=true --out some
 # No write overwrites another, so the count is exact.
 expect_outcome 1 '.cells[0].writes | .overwritten == 0 and (.lost | between(99; 101)) and .kept + .lost == .acknowledged' -- \
     squall run off.yaml --out exact --set load.writes.workload.recordCount=1000000 --set load.writes.workload.requestDistribution=uniform
