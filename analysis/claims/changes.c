@@ -267,9 +267,9 @@ static void claim(const struct changes *changes, uint32_t place)
         const int64_t allowed = judging->asked->cells[compared->cell]
                                     .spec->baseline_allows[compared->quantity->allowed];
         is_allowed = allowed == INT64_MAX || fabs(change.value) <= (double)allowed / 1e6;
-        observed =
-            arena_printf(arena, "%s, %s before%s", write_value(arena, compared, compared->now),
-                         write_value(arena, compared, compared->before), amount);
+        observed = arena_printf(arena, "%s (mean of the runs), %s before%s",
+                                write_value(arena, compared, compared->now),
+                                write_value(arena, compared, compared->before), amount);
     }
     const bool is_bad = change.word == WORD_WORSE;
     judging_claim(judging, (struct outcome_claim){
