@@ -57,14 +57,38 @@
 #include <stdlib.h>
 #include <string.h>
 
+static bool has_stories(const struct replay_arguments *arguments)
+{
+    return !arguments->is_traced && arguments->record == NULL;
+}
+
 struct replayed_episode {
     struct episode episode;
     struct episode_harm harm;
 };
 
+/* Without a quorum, no service is due in the episode's window, so nothing there has recovered. */
+static const char *ending_of(const struct run_spec *spec, const struct replayed_episode *replayed,
+                             const struct result_episode *row)
+{
+    if (replayed->harm.failure.check[0] != '\0') {
+        return "NOT RECOVERED";
+    }
+    if (!row->is_settled) {
+        return "but the service was already down before it";
+    }
+    if (!row->is_recovered || replayed->harm.is_stuck) {
+        return "NOT RECOVERED";
+    }
+    return decompose_is_up(&replayed->episode.class_, spec->fleet.services[0].needed)
+               ? "recovered"
+               : "no quorum until the repair";
+}
+
 /* What became of the episode. Its failure is added to the result. */
 static void tell_episode(const struct seed_request *run, const struct replayed_episode *replayed,
-                         struct run_result *result, bool has_story, struct text *out)
+                         struct replay_arguments *arguments, struct run_result *result,
+                         struct text *out)
 {
     const struct episode *episode = &replayed->episode;
     const bool has_failed = replayed->harm.failure.check[0] != '\0';
@@ -85,10 +109,7 @@ static void tell_episode(const struct seed_request *run, const struct replayed_e
     }
     text_printf(out, "transition at %s, outage %.6f s, %s\n",
                 units_format_instant(row.at_ns, at, sizeof(at)), (double)row.outage_ns / 1e9,
-                has_failed         ? "NOT RECOVERED"
-                : !row.is_settled  ? "but the service was already down before it"
-                : row.is_recovered ? "recovered"
-                                   : "NOT RECOVERED");
+                ending_of(&run->cell->spec, replayed, &row));
     if (result->lag.text[0] != '\0') {
         text_printf(out, "  NOT AS BEFORE: %s\n", result->lag.text);
     }
@@ -99,10 +120,12 @@ static void tell_episode(const struct seed_request *run, const struct replayed_e
     if (row.outage_ns < 0) {
         text_add(out, "  The outage is negative, because it omits the time without a quorum.\n");
     }
-    if (has_story && (has_outage || result_first_violation(result) != NULL)) {
+    if (has_stories(arguments) && (has_outage || result_first_violation(result) != NULL)) {
+        const struct cause_search search = {.reruns_max = arguments->reruns,
+                                            .json = &arguments->disk_cause};
         struct story story;
         story_init(&story);
-        episode_story_make(run, episode, result, &story);
+        episode_story_make(run, episode, result, search, &story);
         story_write_text(&story, out);
         story_release(&story);
     }
@@ -118,11 +141,6 @@ static void print_and_release(struct text *text)
 {
     fputs(text_of(text), stdout);
     text_release(text);
-}
-
-static bool has_stories(const struct replay_arguments *arguments)
-{
-    return !arguments->is_traced && arguments->record == NULL;
 }
 
 /* True if a whole replay makes all the further runs that a campaign makes for its seed. */
@@ -657,7 +675,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     const struct replay_stories stories = {&run, &result, arguments, &story};
     struct replayed ended = {.is_whole = is_whole, .whole_digest = whole_digest, .result = &result};
     if (is_whole && arguments->has_episode) {
-        tell_episode(&run, &episode, &result, has_stories(arguments), &story);
+        tell_episode(&run, &episode, arguments, &result, &story);
     } else if (is_whole) {
         ended.sequel = explain_run(&stories, is_judged, &result);
     }

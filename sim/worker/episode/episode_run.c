@@ -818,6 +818,7 @@ struct episode episode_find(const struct cell *cell, const struct episode_id *id
     if (harm != NULL) {
         decide_state(&finding, id, &record);
         harm->failure = episodes_failure_of(&cell->spec, id, &record);
+        harm->is_stuck = !episodes_row(&record)->is_recovered;
         harm->has_lost_writes = episode_fact(&record, EPISODE_HAS_LOSS) != 0;
     }
     runner_release(&finding.runner);

@@ -104,6 +104,7 @@ struct warmup episode_warmup_of(const struct run_result *record);
 /* What only the longer runs of an episode can show. */
 struct episode_harm {
     struct result_violation failure; /* its check is "" if there is none */
+    bool is_stuck;                   /* it did not recover, or a node did not return after it */
     bool has_lost_writes;            /* as the estimate counts them, also without a check */
 };
 

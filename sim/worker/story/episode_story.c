@@ -5,11 +5,12 @@
 #include "sim/worker/story/request_story.h"
 
 void episode_story_make(const struct seed_request *run, const struct episode *episode,
-                        const struct run_result *result, struct story *story)
+                        const struct run_result *result, struct cause_search search,
+                        struct story *story)
 {
     const struct result_violation *violation = result_first_violation(result);
     if (violation != NULL) {
-        failure_trace_make(run, violation, (struct cause_search){0}, story);
+        failure_trace_make(run, violation, search, story);
         return;
     }
     const struct world *world = run->runner->world;

@@ -8,8 +8,9 @@
 #include "sim/worker/story/failure_trace.h"
 
 /* Fills an initialised story. `run` has the derived spec and the seed of the episode, and the world
- * must hold that whole run, whose result is `result`. Afterwards it may hold a part of it. */
+ * must hold that whole run, whose result is `result`. Afterwards it may hold another run. */
 void episode_story_make(const struct seed_request *run, const struct episode *episode,
-                        const struct run_result *result, struct story *story);
+                        const struct run_result *result, struct cause_search search,
+                        struct story *story);
 
 #endif

@@ -31,7 +31,10 @@ expect 0 "$parts_digest" -- squall run parts.yaml --seed 1..2 --out parts3
 simulated 1 parts3
 for episode in quorum-lost:1-0 quorum-lost:1-0#1 quorum-back:0-1#0; do
     expect_replay 0 .identical -- squall replay parts.yaml --out parts1 --seed 2 --episode $episode
-    shows "${episode%#*}#[01]: .* -?[0-9.]+ s, recovered"
+    # Without a quorum, nothing can recover.
+    ending='! s, recovered'
+    [ "${episode%:*}" = quorum-lost ] || ending=' s, recovered'
+    shows "${episode%#*}#[01]: .* -?[0-9.]+ s, " "$ending"
 done
 expect 1 '✗ never +metastable-candidate ' ' ! [0-9]+ .* 40 .* 1ms' \
     'squall replay parts.yaml .* --episode quorum-back:0-1#0' -- \

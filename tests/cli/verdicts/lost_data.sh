@@ -43,7 +43,7 @@ loss='.data_loss[0]'
 expect_outcome 99 "$loss | .chance_low < 0.33 and .chance_high > 0.33" -- run "${limit[@]}" $with.REWRITE_MS=200
 # The printed command shows a lost write, although the scenario has no check.
 lossy=$(jq -r '.outcomes[0].claims[] | select(.kind == "threshold").replay' "$json")
-expect_replay 1 '.reason == "no-lost-acked-write"' -- typed "$lossy"
+expect_replay 1 '.reason == "no-lost-acked-write"' '.disk_cause.causes[0].confirmed' -- typed "$lossy"
 # The shrunk scenario keeps that loss, and not the outage of the same episode, unless the outage is asked for.
 for source in "${lossy#squall replay }" "out/store --allow-processes"; do
     rm -rf small small.yaml
