@@ -54,8 +54,8 @@ static void say_change(struct answering *answering, const struct outcome_downtim
     }
     if (row->saving_count > 0 && best->kind == SAVING_RESTART) {
         answer_say(answering,
-                   "A program of '%s' exits and stays down, so give it a restart policy "
-                   "(host.restart.policy, or '%s' in a Compose file)",
+                   "A program of '%s' exits and stays down. If its next start would succeed, give "
+                   "it a restart policy (host.restart.policy, or '%s' in a Compose file)",
                    best->group, best->setting);
     } else if (row->saving_count > 0 && downtime_s_per_year(best->value) >= 1 && !is_met &&
                (best->kind != SAVING_REPLICAS || strcmp(best->group, spec->groups[0].name) != 0)) {

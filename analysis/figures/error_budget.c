@@ -103,8 +103,8 @@ static void add_failed(struct loading *loading, const struct decompose_report *r
             explain(&loading->outcome->arena, loading->asked->cells[row->cell].spec, report);
     }
     if (cell->struck == 0) { /* the cell's own run has no failures of machines */
-        cell->success = (struct outcome_range){1 - (row->failed.value / year_s),
-                                               fmax(0, 1 - (row->failed.high / year_s)),
+        const double rate = downtime_is_lower_bound(row) ? NAN : 1 - (row->failed.value / year_s);
+        cell->success = (struct outcome_range){rate, fmax(0, 1 - (row->failed.high / year_s)),
                                                1 - (row->failed.low / year_s), false};
     }
 }

@@ -10,6 +10,7 @@
 #include "analysis/figures/downtime.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/spec/check_kind.h"
 #include "sim/spec/pod.h"
 
 #include <math.h>
@@ -19,7 +20,7 @@ struct printer {
     FILE *out;
     bool is_quiet;
     bool is_headed;
-    bool has_exit; /* a program of the cell has exited, and lacks a restart policy */
+    const char *exit; /* says that a program of the cell has exited; NULL: none has */
 };
 
 static const char *describe(enum decompose_kind kind)
@@ -123,15 +124,22 @@ static const char *lasting_advice(const struct run_spec *spec)
            "'availability.episodes.wait', and a manual one 'availability.operator'.";
 }
 
-static bool has_exit(const struct outcome *outcome, uint32_t cell)
+static const char *describe_exit(const struct outcome *outcome, uint32_t cell)
 {
     for (uint32_t i = 0; i < outcome->downtime_count; i++) {
         const struct outcome_downtime *row = &outcome->downtimes[i];
         if (row->cell == cell && row->saving_count > 0 && row->savings->kind == SAVING_RESTART) {
-            return true;
+            return "A program exited, and has no restart policy.";
         }
     }
-    return false;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_CHECK && claim->cell == cell &&
+            claim->status == EXIT_CHECK_FAILED && strcmp(claim->name, SPEC_RUNS_CHECK) == 0) {
+            return "A program also stopped running (" SPEC_RUNS_CHECK "), so look at that first.";
+        }
+    }
+    return NULL;
 }
 
 static void print_findings(const struct printer *printer, const struct asked_cell *cell,
@@ -148,7 +156,7 @@ static void print_findings(const struct printer *printer, const struct asked_cel
                 "upper bound. %s\n",
                 (unsigned long long)report->estimate.stuck,
                 (unsigned long long)report->estimate.episodes, window,
-                printer->has_exit ? "A program exited, and has no restart policy."
+                printer->exit != NULL ? printer->exit
                 : report->estimate.steady >= 0.5 ? "Requests also fail while all nodes are up."
                 : trusts_minority
                     ? "The service may need more replicas than 'needed' says. If recovery is only "
@@ -221,14 +229,14 @@ static void print_validation(const struct printer *printer, const struct asked_c
 void text_decompositions(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
                          FILE *out)
 {
-    struct printer printer = {out, is_quiet, false, false};
+    struct printer printer = {out, is_quiet, false, NULL};
     for (uint32_t i = 0; i < outcome->decomposition_count; i++) {
         const struct outcome_decomposition *part = &outcome->decompositions[i];
         const struct asked_cell *cell = &asked->cells[part->cell];
         if (!is_quiet) {
             print_terms(&printer, outcome->cells[part->cell].name, part->report);
         }
-        printer.has_exit = has_exit(outcome, part->cell);
+        printer.exit = describe_exit(outcome, part->cell);
         print_findings(&printer, cell, part->report);
         if (part->validation != NULL) {
             print_validation(&printer, cell, part->validation);

@@ -124,16 +124,19 @@ expect 0 ' [0-9.]+ h +6\.305e\+04' '! 3\.153e\+04' -- \
     squall run plain.yaml --allow-processes --recheck 0% --out plain --set availability.episodes.count=24 # not squall's wording
 
 # An outage that outlasts the window is a lower bound, which satisfies no threshold.
-expect_outcome 1 '.downtime[0].seconds_per_year | .value > 3600 and (.high / 3600 | round) == 8766' \
+expect_outcome 1 '.downtime[0].seconds_per_year | .value > 3600 and (.high / 3600 | round) == 8766' '.cells[0].success.value == null' \
     'claims("threshold").result == "UNKNOWN"' -- \
     run --set availability.episodes.window=500ms --set 'thresholds={"downtime{service:writes}": ["value < 100h"]}'
 snapshot lower-bound grep -m1 -o ' 500ms, .*'
 
 # A node that cannot restart fails the run, although the other node serves all requests.
-expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- \
-    run --set 'system.groups.db.options.files={start.sh: "test -f started && exit 7; echo > started; sync"}'
+once=(--set 'system.groups.db.options.files={start.sh: "test -f started && exit 7; echo > started; sync"}')
+expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- run "${once[@]}"
 expect_outcome 1 '.savings[0].change == "restart-policy"' \
     '.failures[0] | (.replay | split(" ")[-1]) == (.message | split(" ")[-1])' -- squall gate out/takeover
+expect 1 'NOT RECOVERED' -- squall replay takeover.yaml --allow-processes "${once[@]}" --episode machine-back:1-2
+# A restart policy does not help it, and the advice still points to the exit.
+expect 1 ' ! [0-9]+ .*\(process\.runs\)' -- run "${once[@]}" --set system.groups.db.host.restart.policy=always
 
 # A system that never starts has no estimate, whatever the scenario accepts.
 expect_outcome 1 '.downtime == []' '.cells[0].availability.value == null' -- \
