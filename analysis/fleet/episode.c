@@ -232,6 +232,11 @@ static void draw_machines(const struct spec_fleet *fleet, uint64_t class_key,
     const uint64_t chosen = group != 0 ? choose(&who, group, moving) : 0;
     /* Whoever of the group is not moving is down; the rest of the others are anybody. */
     episode->down = group & ~chosen;
+    /* A leader that nobody replaces cannot be lost while it is down. So the machines take turns,
+     * and it is up in one of two episodes. */
+    for (uint32_t i = 0; i < others && class_->kind == DECOMPOSE_LEADER_LOST; i++) {
+        episode->down |= take_turn(class_key, (episode->number * others) + i, all);
+    }
     episode->down |= choose(&who, all & ~group & ~episode->down,
                             others - (uint32_t)__builtin_popcountll(episode->down));
     const uint64_t rest = group != 0 ? chosen : all & ~episode->down;
@@ -429,7 +434,8 @@ bool episode_evaluates(const struct run_spec *spec, const struct spec_check *che
     return evaluates;
 }
 
-static void keep_checks(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
+static void keep_checks(const struct run_spec *spec, const struct episode *episode,
+                        struct arena *arena, struct run_spec *derived)
 {
     derived->checks = arena_alloc_array(arena, spec->check_count + 1, sizeof(*derived->checks));
     for (uint32_t i = 0; i < spec->check_count; i++) {
@@ -443,6 +449,10 @@ static void keep_checks(const struct run_spec *spec, struct arena *arena, struct
             command->every_ns = INT64_MAX;
             check->command = command;
         }
+    }
+    if (episode->checks_loss && !spec_has_check(derived, SPEC_LOST_WRITES_CHECK)) {
+        derived->checks[derived->check_count++] =
+            (struct spec_check){.word = SPEC_ALWAYS, .name = SPEC_LOST_WRITES_CHECK};
     }
 }
 
@@ -584,11 +594,7 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
     planned.window_ns += planned.unused_ns;
     episode_derive_base(spec, episode_end_ns(spec, &planned) + episode_deadline_ns(spec), arena,
                         derived);
-    keep_checks(spec, arena, derived);
-    if (planned.checks_loss && !spec_has_check(derived, SPEC_LOST_WRITES_CHECK)) {
-        derived->checks[derived->check_count++] =
-            (struct spec_check){.word = SPEC_ALWAYS, .name = SPEC_LOST_WRITES_CHECK};
-    }
+    keep_checks(spec, episode, arena, derived);
     derived->warmup_ns += planned.delay_ns;
     derived->fleet.episodes.checks_return = checks_return;
     derived->fleet.episodes.run = (struct spec_episode_run){

@@ -34,13 +34,17 @@ for vital in 1 2 3 4; do
     expect_outcome 0 "$downtime.value | between(3.2; 6.5)" -- run "$@"
 done
 
+# No node replaces the leader. If both episodes that lose it with 4 nodes up had taken it away before, the seed would be unknown.
+expect 0 -- run --seed 1..100 --set availability.episodes.count=2 --set availability.episodes.window=2s --out fixed-leader
+stored fixed-leader "SELECT count(DISTINCT run_id) FROM episode WHERE class = 'leader-lost:4-3' AND struck" 100
+
 # A group without failure rates makes a threshold unknown.
-expect_outcome 3 'claims("interference") | .topic == "never-fails" and .status == 3' -- \
-    run --set accept=null --set "$(limit 1h)"
-expect_outcome 0 'claims("interference") | .topic == "never-fails" and .status == 0' -- run --set accept=null
+doubts='[claims("interference") | select(.topic != "discarded-episodes") | [.topic, .status]]' # some episodes find no leader
+expect_outcome 3 "$doubts"' == [["never-fails", 3]]' -- run --set accept=null --set "$(limit 1h)"
+expect_outcome 0 "$doubts"' == [["never-fails", 0]]' -- run --set accept=null
 # The front end is down for 4 h of every 90 days and 4 h, which is 16.2 h per year.
 set -- --set accept=null --set 'availability.nodeGroups=[{name: front, mttf: 90d, mttr: 4h}]'
-expect_outcome 99 "$downtime.value / 3600 | between(16.2; 16.21)" 'all(.claims[]; .kind != "interference")' \
+expect_outcome 99 "$downtime.value / 3600 | between(16.2; 16.21)" "$doubts == []" \
     '.downtime[0].causes | max_by(.share) | .cause == "node-group-failures" and .group == "front"' -- \
     run "$@" --set "$(limit 1h)" --out front
 expect_replay 0 .identical -- squall replay failover.yaml "$@" --set "$(limit 1h)" --out front --episode quorum-back:0-1@2#1
