@@ -26,6 +26,9 @@ expect_outcome 1 "$topics"' == ["requests", "goodput", "latency", "recovery", "w
     '.answer.goodput | .step_s * (.per_second | length) > 2.99 and (.per_second[0] | between(40; 60))' \
     '((.answer.goodput | .step_s * (.per_second | add)) - .cells[0].ok | fabs) < 2' -- command squall run off.yaml
 snapshot lost no_numbers
+# A request every 4 s has a peak with two digits.
+expect_outcome 0 '.answer.rows[] | select(.topic == "goodput").text | contains(" 0.25/s")' -- \
+    squall run off.yaml --set load.writes.rate=15/m --set time.limit=2m --set faults=null --out sparse
 # The row of the faults does not count the runs that had none.
 expect_outcome 1 'numbers_in(.answer.rows[] | select(.topic == "faults").text)[:2] == [.cells[0].fail, 6]' '.cells[0].fail < 6' -- \
     squall run off.yaml --seed 1..6 --set swarm=true --out some

@@ -131,7 +131,7 @@ snapshot lower-bound grep -m1 -o ' 500ms, .*'
 
 # A node that cannot restart fails the run, although the other node serves all requests.
 once=(--set 'system.groups.db.options.files={start.sh: "test -f started && exit 7; echo > started; sync"}')
-expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- run "${once[@]}"
+expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' 'host\.restart\.policy' -- run "${once[@]}"
 expect_outcome 1 '.savings[0].change == "restart-policy"' \
     '.failures[0] | (.replay | split(" ")[-1]) == (.message | split(" ")[-1])' -- squall gate out/takeover
 expect 1 'NOT RECOVERED' -- squall replay takeover.yaml --allow-processes "${once[@]}" --episode machine-back:1-2
