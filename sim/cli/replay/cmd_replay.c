@@ -14,6 +14,7 @@
 #include "sim/cli/replay/replay_arguments.h"
 #include "sim/cli/replay/replay_bundle.h"
 #include "sim/cli/replay/replay_comparison.h"
+#include "sim/cli/replay/replay_episode.h"
 #include "sim/cli/replay/replay_failure.h"
 #include "sim/cli/replay/replay_gdb.h"
 #include "sim/cli/replay/replay_recording.h"
@@ -51,96 +52,20 @@
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/run/rerun.h"
 #include "sim/worker/run/seed_run.h"
-#include "sim/worker/story/episode_story.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-static bool has_stories(const struct replay_arguments *arguments)
-{
-    return !arguments->is_traced && arguments->record == NULL;
-}
-
-struct replayed_episode {
-    struct episode episode;
-    struct episode_harm harm;
-};
-
-/* Without a quorum, no service is due in the episode's window, so nothing there has recovered. */
-static const char *ending_of(const struct run_spec *spec, const struct replayed_episode *replayed,
-                             const struct result_episode *row)
-{
-    if (replayed->harm.failure.check[0] != '\0') {
-        return "NOT RECOVERED";
-    }
-    if (!row->is_settled) {
-        return "but the service was already down before it";
-    }
-    if (!row->is_recovered || replayed->harm.is_stuck) {
-        return "NOT RECOVERED";
-    }
-    return decompose_is_up(&replayed->episode.class_, spec->fleet.services[0].needed)
-               ? "recovered"
-               : "no quorum until the repair";
-}
-
-/* What became of the episode. Its failure is added to the result. */
-static void tell_episode(const struct seed_request *run, const struct replayed_episode *replayed,
-                         struct replay_arguments *arguments, struct run_result *result,
-                         struct text *out)
-{
-    const struct episode *episode = &replayed->episode;
-    const bool has_failed = replayed->harm.failure.check[0] != '\0';
-    const struct world *world = run->runner->world;
-    struct client_view view;
-    struct result_episode row;
-    char at[32];
-    client_view_init(&view);
-    client_view_read(&view, world->spec, world->history.operations.items,
-                     world->history.operations.count, result->sim_ns);
-    episode_judge(&run->cell->spec, episode, result, &view, &row);
-    const bool has_outage = client_view_span(&view, 0, result->sim_ns).down_ns > 0;
-    client_view_release(&view);
-    text_printf(out, "  episode %s#%u: ", row.class_, (unsigned)row.number);
-    if (!row.has_struck) {
-        text_add(out, "no node matched, so the fault was not injected\n");
-        return;
-    }
-    text_printf(out, "transition at %s, outage %.6f s, %s\n",
-                units_format_instant(row.at_ns, at, sizeof(at)), (double)row.outage_ns / 1e9,
-                ending_of(&run->cell->spec, replayed, &row));
-    if (result->lag.text[0] != '\0') {
-        text_printf(out, "  NOT AS BEFORE: %s\n", result->lag.text);
-    }
-    if (replayed->harm.has_lost_writes && !spec_has_check(run->spec, SPEC_LOST_WRITES_CHECK)) {
-        text_add(out, "  LOST WRITES: this episode lost acknowledged writes. To see one, add a\n"
-                      "  threshold on 'data-loss' to the scenario.\n");
-    }
-    if (row.outage_ns < 0) {
-        text_add(out, "  The outage is negative, because it omits the time without a quorum.\n");
-    }
-    if (has_stories(arguments) && (has_outage || result_first_violation(result) != NULL)) {
-        const struct cause_search search = {.reruns_max = arguments->reruns,
-                                            .json = &arguments->disk_cause};
-        struct story story;
-        story_init(&story);
-        episode_story_make(run, episode, result, search, &story);
-        story_write_text(&story, out);
-        story_release(&story);
-    }
-    if (has_failed) {
-        if (result->violations.count < RESULT_VIOLATIONS_MAX) {
-            vec_append(&result->violations, &replayed->harm.failure);
-        }
-        run_verdict_worsen(result, VERDICT_FAIL, replayed->harm.failure.check);
-    }
-}
-
 static void print_and_release(struct text *text)
 {
     fputs(text_of(text), stdout);
     text_release(text);
+}
+
+static bool has_stories(const struct replay_arguments *arguments)
+{
+    return !arguments->is_traced && arguments->record == NULL;
 }
 
 /* True if a whole replay makes all the further runs that a campaign makes for its seed. */
@@ -675,7 +600,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     const struct replay_stories stories = {&run, &result, arguments, &story};
     struct replayed ended = {.is_whole = is_whole, .whole_digest = whole_digest, .result = &result};
     if (is_whole && arguments->has_episode) {
-        tell_episode(&run, &episode, arguments, &result, &story);
+        replay_episode_tell(&stories, &episode, has_stories(arguments), &result);
     } else if (is_whole) {
         ended.sequel = explain_run(&stories, is_judged, &result);
     }
