@@ -101,7 +101,7 @@ measure()
 expect 0 PASS -- measure old
 sed 's/service_ms \* 1000/service_ms * 1500/' "$root/tests/process/slow_server.c" | ${CC:-cc} -xc -o app/slow - || exit 2
 expect 0 PASS -- measure new
-expect 99 'worse +latency p\(50\) \.* 151ms, 101ms ' ' 100% ' -- squall compare old new
+expect 99 'worse +latency p\(50\) \.* 151ms [^0-9]+, 101ms ' ' 100% ' -- squall compare old new
 expect 0 '!worse +latency' -- squall compare old old
 expect 0 ' 8/s +uu ' -- storm map --load 4/s..8/s/2 --trigger 0.2s..1s/2
 
