@@ -25,6 +25,7 @@ struct limit {
     uint32_t cell;
     const struct spec_threshold *spec;
     struct threshold_data *data;
+    bool is_cut_by_timeouts; /* the observed latency is only a lower bound */
 };
 
 /* False: the threshold is not about this cell. */
@@ -208,6 +209,9 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
         judging->outcome->cells[limit->cell].runs > 1) {
         claim.observed = arena_printf(arena, "%s per run on average", observed);
     }
+    if (limit->is_cut_by_timeouts) {
+        claim.observed = arena_printf(arena, "at least %s", observed);
+    }
     if (spec->limit.metric == THRESHOLD_DATA_LOSS && judged->verdict != THRESHOLD_CROSSED &&
         !isnan(judged->observed)) {
         bound_loss(arena, limit, &claim);
@@ -277,6 +281,8 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
             continue;
         }
         struct threshold_outcome judged = judge_limit(judging, &limit);
+        limit.is_cut_by_timeouts =
+            is_of_runs && !isnan(judged.observed) && is_cut_by_timeouts(&limit, judged.observed);
         if (!limit.spec->is_elsewhere) {
             const char *doubt = withheld_by(judging, &limit);
             if (doubt != NULL) {
@@ -290,14 +296,16 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
             is_judged[i] = true;
         }
         if (is_of_runs && !isnan(judged.observed)) {
+            /* With more patience, more requests could have succeeded, and fewer failed. */
+            const bool may_be_higher =
+                judged.is_timed_out && limit.spec->limit.metric != THRESHOLD_FAILURES;
             const struct measurement measured = {
                 .cell = cell,
                 .threshold = limit.spec,
                 .value = judged.observed,
                 .is_crossed = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_CROSSED,
                 .is_open = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_UNDECIDED,
-                .is_lower_bound =
-                    judged.is_timed_out || is_cut_by_timeouts(&limit, judged.observed)};
+                .is_lower_bound = may_be_higher || limit.is_cut_by_timeouts};
             vec_append(&judging->measurements, &measured);
         }
     }

@@ -22,6 +22,9 @@ limits()
 # 17% of the requests time out.
 limits 0 'latency: ["p(80) < 100ms", "p(90) > 400ms", "min < 100ms"]'
 limits 99 'latency: ["p(90) < 400ms"]'
+# A latency that the timeouts hide is a lower bound, so its figure has a qualifier.
+expect_outcome 99 '[claims("threshold").observed | test("^[0-9]")] == [true, false]' -- \
+    run --set 'thresholds={latency: ["p(80) < 1us", "p(90) < 400ms"]}'
 for condition in 'p(90) < 1s' 'p(90) > 1s' 'avg < 1s' 'max < 1s'; do
     limits 3 "latency: [\"$condition\"]"
 done
