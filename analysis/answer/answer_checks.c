@@ -282,7 +282,7 @@ static const char *after_text(struct answering *answering, const struct subset *
     if (episode_class_in(chosen->replay, &class_)) {
         return arena_printf(answering->arena, ", after %s", episode_event_of(&class_));
     }
-    const char *faults = answer_some_faults(answering, ~failed->missing_faults);
+    const char *faults = answer_some_faults(answering, ~failed->missing_faults, " and ");
     return *faults == '\0' ? ""
                            : arena_printf(answering->arena, ", %safter %s",
                                           failed->violated > 1 ? "each time " : "", faults);
@@ -430,18 +430,17 @@ bool answer_failed_checks(struct answering *answering)
 /* " with power loss", " without injected faults" */
 static const char *conditions_of(struct answering *answering)
 {
-    const char *faults = answer_some_faults(answering, UINT64_MAX);
-    int64_t injected = 0;
-    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
-        injected += answering->outcome->cells[i].struck;
-    }
+    const int64_t injected = answer_runs_with_faults(answering->outcome);
+    const bool is_in_all = injected == answering->outcome->runs;
+    /* A run counts if it had any of the faults. */
+    const char *faults = answer_some_faults(answering, UINT64_MAX, is_in_all ? " and " : " or ");
     if (injected == 0) {
         return " without injected faults";
     }
     if (*faults == '\0') {
         return "";
     }
-    return injected == answering->outcome->runs
+    return is_in_all
                ? arena_printf(answering->arena, " with %s", faults)
                : arena_printf(answering->arena, ", %lld of them with %s",
                               (long long)(injected - answering->outcome->inconclusive), faults);

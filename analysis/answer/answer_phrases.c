@@ -40,14 +40,20 @@ const char *answer_capitalized(struct arena *arena, const char *sentence)
     return copy;
 }
 
-const char *answer_list(struct answering *answering, const char *const *items, uint32_t count)
+static const char *list_with(struct answering *answering, const char *const *items, uint32_t count,
+                             const char *conjunction)
 {
     const char *list = "";
     for (uint32_t i = 0; i < count; i++) {
-        const char *separator = i == 0 ? "" : i + 1 == count ? " and " : ", ";
+        const char *separator = i == 0 ? "" : i + 1 == count ? conjunction : ", ";
         list = arena_printf(answering->arena, "%s%s%s", list, separator, items[i]);
     }
     return list;
+}
+
+const char *answer_list(struct answering *answering, const char *const *items, uint32_t count)
+{
+    return list_with(answering, items, count, " and ");
 }
 
 /* ------------------------------------------------------------------------------ configurations */
@@ -89,7 +95,17 @@ static bool is_only_repair(const struct asked *asked, const char *action)
     return has_repair;
 }
 
-const char *answer_some_faults(struct answering *answering, uint64_t actions)
+int64_t answer_runs_with_faults(const struct outcome *outcome)
+{
+    int64_t runs = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        runs += outcome->cells[i].struck;
+    }
+    return runs;
+}
+
+const char *answer_some_faults(struct answering *answering, uint64_t actions,
+                               const char *conjunction)
 {
     const struct outcome *outcome = answering->outcome;
     const char **nouns = arena_alloc_array(answering->arena, outcome->fault_count, sizeof(*nouns));
@@ -112,5 +128,5 @@ const char *answer_some_faults(struct answering *answering, uint64_t actions)
             arena_printf(answering->arena, "%u other kinds of fault", count - FAULTS_NAMED + 1);
         count = FAULTS_NAMED;
     }
-    return answer_list(answering, nouns, count);
+    return list_with(answering, nouns, count, conjunction);
 }

@@ -92,8 +92,11 @@ const char *answer_capitalized(struct arena *arena, const char *sentence);
 /* The noun of a fault's action. */
 const char *answer_fault_noun(struct answering *answering, const char *action);
 /* "power loss and network partition": the faults with these actions (action_bit) that had an
- * effect. */
-const char *answer_some_faults(struct answering *answering, uint64_t actions);
+ * effect. `conjunction` is " and " or " or ". */
+const char *answer_some_faults(struct answering *answering, uint64_t actions,
+                               const char *conjunction);
+/* The runs of all cells in which a fault had an effect. */
+int64_t answer_runs_with_faults(const struct outcome *outcome);
 
 /* answer_checks.c: the clause for the failure of any check. */
 const char *answer_failed_phrase(struct answering *answering, const char *name);

@@ -297,10 +297,7 @@ static const char *faults_of(struct answering *answering, const char *faults)
 {
     const struct outcome *outcome = answering->outcome;
     const char *total = answer_total(answering, outcome->runs);
-    long long with_fault = 0;
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        with_fault += outcome->cells[i].struck;
-    }
+    const long long with_fault = answer_runs_with_faults(outcome);
     if (outcome->runs == 1) {
         return faults;
     }

@@ -32,6 +32,11 @@ expect_outcome 0 '.answer.rows[] | select(.topic == "goodput").text | contains("
 # The row of the faults does not count the runs that had none.
 expect_outcome 1 'numbers_in(.answer.rows[] | select(.topic == "faults").text)[:2] == [.cells[0].fail, 6]' '.cells[0].fail < 6' -- \
     squall run off.yaml --seed 1..6 --set swarm=true --out some
+# A run with a fault need not have had both kinds.
+expect_outcome 0 -- squall run off.yaml --seed 1..12 --set swarm=true --set system.options.synchronous=full --out either \
+    --set 'faults=[{name: power, kind: NodeChaos, action: power-loss, unsynced: lost, at: 1s, duration: 100ms},
+                   {name: crash, kind: NodeChaos, action: kill, at: 2s, duration: 100ms}]'
+snapshot either answer
 # No write overwrites another, so the count is exact.
 expect_outcome 1 '.cells[0].writes | .overwritten == 0 and (.lost | between(99; 101)) and .kept + .lost == .acknowledged' -- \
     squall run off.yaml --out exact --set load.writes.workload.recordCount=1000000 --set load.writes.workload.requestDistribution=uniform
