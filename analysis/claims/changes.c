@@ -219,6 +219,14 @@ static uint64_t boots_of(const struct changes *changes, uint64_t seeds)
     return block > 1 ? (seeds + block - 1) / block : 0;
 }
 
+/* "+5.3%", or "+28700%" in place of an exponent. */
+static const char *write_percent(struct arena *arena, double change)
+{
+    const double percent = 100 * change;
+    return fabs(percent) >= 100 ? arena_printf(arena, "%+.0f%%", percent)
+                                : arena_printf(arena, "%+.3g%%", percent);
+}
+
 /* ": +5.3% (95% CI +2.1% to +8%), p = 0.0005" */
 static const char *write_change(const struct changes *changes, const struct change *change)
 {
@@ -230,11 +238,12 @@ static const char *write_change(const struct changes *changes, const struct chan
     /* The interval ignores the other comparisons and is too narrow for a few seeds, so it can
      * exclude 0 although the change is not significant. */
     if (isfinite(change->value) && change->word == WORD_UNCLEAR) {
-        amount = arena_printf(arena, " %+.3g%%,", 100 * change->value);
+        amount = arena_printf(arena, " %s,", write_percent(arena, change->value));
     } else if (isfinite(change->value) && isfinite(change->interval.low) &&
                isfinite(change->interval.high)) {
-        amount = arena_printf(arena, " %+.3g%% (95%% CI %+.3g%% to %+.3g%%),", 100 * change->value,
-                              100 * change->interval.low, 100 * change->interval.high);
+        amount = arena_printf(arena, " %s (95%% CI %s to %s),", write_percent(arena, change->value),
+                              write_percent(arena, change->interval.low),
+                              write_percent(arena, change->interval.high));
     }
     return change->word == WORD_UNCLEAR
                ? arena_printf(arena, ":%s not significant, about %s are needed", amount,
