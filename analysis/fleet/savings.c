@@ -25,11 +25,13 @@ struct tier {
 /* What the episodes of one group have cost. */
 struct costs {
     double failover;
-    double halved;   /* what a failover of half the time saves of that */
-    double variance; /* of that */
-    double hidden;   /* the most failover time that waiting or retrying clients hide */
-    double per_node; /* of the events that each further node adds */
-    double restored; /* after the quorum returns */
+    double halved;    /* what a failover of half the time saves of that */
+    double variance;  /* of that */
+    double hidden;    /* the most failover time that waiting or retrying clients hide */
+    double elections; /* the part of `failover` that returning nodes force */
+    double elections_variance;
+    double per_node;                    /* of the events that each further node adds */
+    double restored;                    /* after the quorum returns */
     double lasting[FLEET_MACHINES + 1]; /* by the number of running nodes */
     double unrouted;                    /* the part of those that no overload explains */
     bool is_gradual;                    /* some requests succeed without the quorum */
@@ -41,7 +43,7 @@ const char *saving_name(enum saving_kind kind)
     static const char *const names[] = {
         "more-replicas",      "second-copy",     "third-zone",       "faster-repair",
         "faster-replacement", "faster-failover", "working-failover", "disruption-budget",
-        "cheaper-rollouts",   "restart-policy"};
+        "cheaper-rollouts",   "pre-vote",        "restart-policy"};
     static_assert(ARRAY_COUNT(names) == SAVING_RESTART + 1, "one name for each kind");
     return names[kind];
 }
@@ -259,10 +261,13 @@ static struct costs costs_of(const struct savings *savings, const struct tier *t
             costs.unrouted += lasting;
         }
         if ((is_loss || is_election) && lasting == 0) {
+            const double variance = isnan(term->error) ? 0 : term->error * term->error;
             costs.failover += term->share;
+            costs.elections += is_election ? term->share : 0;
+            costs.elections_variance += is_election ? variance : 0;
             costs.halved +=
                 term->share * saved_by_half(savings, class_, term->share / class_->rate);
-            costs.variance += isnan(term->error) ? 0 : term->error * term->error;
+            costs.variance += variance;
             costs.hidden += class_->rate * (double)report->sums[i].hits / count *
                             (double)episode_deadline_ns(savings->spec) / HOUR_NS;
         }
@@ -404,6 +409,19 @@ bool savings_lacks_pre_vote(const struct spec_group *group)
     return false;
 }
 
+static void offer_pre_vote(struct savings *savings, struct tier tier, const struct costs *costs)
+{
+    if (savings_lacks_pre_vote(tier.group)) {
+        struct saving saving = describe(savings, SAVING_PRE_VOTE, tier.group, "a pre-vote round");
+        const double margin = 2 * sqrt(costs->elections_variance);
+        saving.setting = arena_printf(savings->arena, "%s=true",
+                                      group_key(savings, tier.group, "options.preVote"));
+        /* It also avoids split votes, which saves an unknown part of the other elections. */
+        saving.interval = (struct interval){-margin, margin + costs->failover - costs->elections};
+        offer(savings, saving, costs->elections);
+    }
+}
+
 static const char *failover_setting(const struct savings *savings, const struct spec_group *group)
 {
     for (uint32_t i = 0; i < group->model->option_count; i++) {
@@ -523,6 +541,7 @@ void savings_predict(struct savings *savings)
             offer_repair(savings, tier, &costs);
         }
         offer_failover(savings, tier, &costs);
+        offer_pre_vote(savings, tier, &costs);
     }
     for (uint32_t i = 0; fleet.groups[i].count > 0; i++) {
         offer_domain_repair(savings, i);

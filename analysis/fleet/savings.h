@@ -17,6 +17,7 @@ enum saving_kind {
     SAVING_ROUTING,
     SAVING_BUDGET,
     SAVING_ROLLOUTS,
+    SAVING_PRE_VOTE,
     SAVING_RESTART,
 };
 

@@ -51,7 +51,8 @@ SYSTEMS = [
     ('more-replicas', measured('server', 2, {}, FAILOVER)),
     ('more-replicas', measured('server', 2, BUSY, FAILOVER)),
     ('more-replicas', measured('raft', 3, {}, BRIEF)),
-    ('faster-failover', measured('raft', 3, {}, {}, mttr='1h')),  # each further node adds rejoins
+    ('pre-vote', measured('raft', 3, {}, {}, mttr='1h')),  # each further node adds rejoins
+    ('pre-vote', measured('raft', 5, {}, {}, mttr='2h')),
     ('faster-failover', measured('raft', 3, {'electionTimeout': '4s', 'preVote': True}, BRIEF, mttr='5m')),
     ('faster-repair', measured('quorum', 6, {'replicas': 3, 'readQuorum': 2, 'writeQuorum': 2}, FAILOVER))]
 
