@@ -30,6 +30,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#define HEAD_START_US 10000
 #define DEADLINE_US   5000
 #define SLOW_TIMER_US 900000
 
@@ -110,6 +111,10 @@ static void *assist(void *unused)
             usleep(DEADLINE_US);
             cancel(0);
         } else {
+            if (is_mode("wait")) {
+                /* A request that has not begun to wait would see the result early. */
+                usleep(HEAD_START_US);
+            }
             compute();
             sem_post(&shared->ended);
         }
