@@ -25,7 +25,6 @@ struct limit {
     uint32_t cell;
     const struct spec_threshold *spec;
     struct threshold_data *data;
-    bool is_cut_by_timeouts; /* the observed latency is only a lower bound */
 };
 
 /* False: the threshold is not about this cell. */
@@ -133,16 +132,6 @@ static void name_worst_run(struct judging *judging, const struct limit *limit,
     }
 }
 
-/* True for a latency that would be higher if the clients had waited longer. */
-static bool is_cut_by_timeouts(const struct limit *limit, double observed)
-{
-    struct threshold reached = limit->spec->limit;
-    reached.comparison = THRESHOLD_LESS_EQUAL;
-    reached.value = observed;
-    return reached.metric == THRESHOLD_LATENCY &&
-           threshold_judge(&reached, limit->data).is_timed_out;
-}
-
 /* The doubt that has withheld an estimate which the threshold needs; NULL: none has. */
 static const char *withheld_by(const struct judging *judging, const struct limit *limit)
 {
@@ -178,16 +167,15 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     const struct spec_threshold *spec = limit->spec;
     struct arena *arena = &judging->outcome->arena;
     const bool is_expected = expects_violations(cell) && judged->verdict != THRESHOLD_HELD;
-    char observed[64];
+    char observed[THRESHOLD_OBSERVED_SIZE];
+    threshold_write_observed(&spec->limit, limit->data, judged->observed, observed);
     struct outcome_claim claim = {
         .kind = OUTCOME_THRESHOLD,
         .cell = limit->cell,
         .threshold = spec,
         .topic = spec->text,
         .name = arena_printf(arena, "%s: %s", spec->text, spec->expression),
-        .observed =
-            query_text(judging->query, threshold_format(&limit->spec->limit, judged->observed,
-                                                        observed, sizeof(observed))),
+        .observed = query_text(judging->query, observed),
         .value = judged->observed,
         .needed = judged->trials_needed * spec_boot_size(cell->spec),
         .boots_needed = spec_shares_boots(cell->spec) ? judged->trials_needed : 0,
@@ -208,9 +196,6 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     if (spec->limit.aggregation == THRESHOLD_COUNT && judged->observed > 0 &&
         judging->outcome->cells[limit->cell].runs > 1) {
         claim.observed = arena_printf(arena, "%s per run on average", observed);
-    }
-    if (limit->is_cut_by_timeouts) {
-        claim.observed = arena_printf(arena, "at least %s", observed);
     }
     if (spec->limit.metric == THRESHOLD_DATA_LOSS && judged->verdict != THRESHOLD_CROSSED &&
         !isnan(judged->observed)) {
@@ -281,8 +266,6 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
             continue;
         }
         struct threshold_outcome judged = judge_limit(judging, &limit);
-        limit.is_cut_by_timeouts =
-            is_of_runs && !isnan(judged.observed) && is_cut_by_timeouts(&limit, judged.observed);
         if (!limit.spec->is_elsewhere) {
             const char *doubt = withheld_by(judging, &limit);
             if (doubt != NULL) {
@@ -305,7 +288,9 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
                 .value = judged.observed,
                 .is_crossed = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_CROSSED,
                 .is_open = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_UNDECIDED,
-                .is_lower_bound = may_be_higher || limit.is_cut_by_timeouts};
+                .is_lower_bound =
+                    may_be_higher ||
+                    threshold_is_cut_by_timeouts(&limit.spec->limit, limit.data, judged.observed)};
             vec_append(&judging->measurements, &measured);
         }
     }

@@ -89,10 +89,10 @@ static double value_of_recovery_test(const struct run_result *result)
 
 double speed_value(const struct speed_question *question, const struct run_result *result)
 {
-    double observed = NAN;
     if (question->threshold != NULL) {
+        struct crossing_value observed = {.value = NAN};
         (void)crossing_is_in(question->threshold, result, &observed);
-        return isinf(observed) ? SPEED_NEVER : observed;
+        return isinf(observed.value) ? SPEED_NEVER : observed.value;
     }
     return question->check != NULL ? value_of_check(question->check, result)
                                    : value_of_recovery_test(result);

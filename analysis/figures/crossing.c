@@ -98,7 +98,7 @@ static void set_run(struct threshold_data *data, const struct run_result *result
 }
 
 bool crossing_is_in(const struct spec_threshold *asked, const struct run_result *result,
-                    double *observed)
+                    struct crossing_value *observed)
 {
     struct threshold_data data;
     if (!crossing_applies(asked) || result->verdict == VERDICT_ERROR || result->is_cut) {
@@ -113,10 +113,11 @@ bool crossing_is_in(const struct spec_threshold *asked, const struct run_result 
         set_run(&data, result, asked);
     }
     const struct threshold_outcome outcome = threshold_judge(&asked->limit, &data);
-    threshold_data_release(&data);
     if (observed != NULL) {
-        *observed = outcome.observed;
+        observed->value = outcome.observed;
+        threshold_write_observed(&asked->limit, &data, outcome.observed, observed->text);
     }
+    threshold_data_release(&data);
     return outcome.verdict == THRESHOLD_CROSSED;
 }
 

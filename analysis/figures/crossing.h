@@ -13,9 +13,15 @@ bool crossing_applies(const struct spec_threshold *asked);
 bool crossing_is_of_lost_writes(const struct spec_threshold *asked);
 /* True if `name` is the threshold's metric, with or without its tags, or the name of its claim. */
 bool crossing_is_named(const struct spec_threshold *asked, const char *name);
+
+struct crossing_value {
+    double value;
+    char text[THRESHOLD_OBSERVED_SIZE];
+};
+
 /* True if the run crosses the threshold by itself. `observed` may be NULL. */
 bool crossing_is_in(const struct spec_threshold *asked, const struct run_result *result,
-                    double *observed);
+                    struct crossing_value *observed);
 
 /* The first threshold with this name that the run crosses by itself, or NULL. `name` may be NULL.
  */

@@ -90,6 +90,13 @@ bool threshold_data_load_waits(struct threshold_data *data, struct results *resu
                                int64_t cell_id, const char *region, struct err *err);
 /* Could a crossed threshold hold if the clients waited as long as the latency thresholds allow? */
 bool threshold_needs_patience(const struct threshold *threshold, const struct threshold_data *data);
+/* True for a latency that would be higher if the clients had waited longer. */
+bool threshold_is_cut_by_timeouts(const struct threshold *threshold,
+                                  const struct threshold_data *data, double observed);
+#define THRESHOLD_OBSERVED_SIZE 80
+/* "403ms", or "at least 403ms" for such a latency. */
+void threshold_write_observed(const struct threshold *threshold, const struct threshold_data *data,
+                              double observed, char out[THRESHOLD_OBSERVED_SIZE]);
 
 /* Adds the bins of a stored `region.latency`. */
 void threshold_data_add_bins(struct histogram_sum *latency, const char *text);

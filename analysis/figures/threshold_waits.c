@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Loads how long the requests without a response had waited (analysis/measure/waits.h), and decides
- * whether a short timeout explains a crossed threshold. */
+ * whether a short timeout explains a crossed threshold or hides a latency. */
 #include "analysis/figures/threshold_data.h"
 
 #include "analysis/measure/waits.h"
 #include "analysis/results/cursor.h"
 
+#include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -86,4 +88,25 @@ bool threshold_needs_patience(const struct threshold *threshold, const struct th
     /* The other shares of good service depend on when requests failed, which is not stored. */
     return threshold_rule(threshold)->is_of_operations && ok == offered &&
            threshold_holds(threshold, 1);
+}
+
+bool threshold_is_cut_by_timeouts(const struct threshold *threshold,
+                                  const struct threshold_data *data, double observed)
+{
+    if (threshold->metric != THRESHOLD_LATENCY || threshold->is_difference || isnan(observed)) {
+        return false;
+    }
+    struct threshold reached = *threshold;
+    reached.comparison = THRESHOLD_LESS_EQUAL;
+    reached.value = observed;
+    return threshold_judge(&reached, data).is_timed_out;
+}
+
+void threshold_write_observed(const struct threshold *threshold, const struct threshold_data *data,
+                              double observed, char out[THRESHOLD_OBSERVED_SIZE])
+{
+    char value[64];
+    (void)snprintf(out, THRESHOLD_OBSERVED_SIZE, "%s%s",
+                   threshold_is_cut_by_timeouts(threshold, data, observed) ? "at least " : "",
+                   threshold_format(threshold, observed, value, sizeof(value)));
 }

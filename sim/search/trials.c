@@ -114,17 +114,15 @@ static const struct result_violation *find_crossing(const struct run_spec *spec,
                                                     const struct run_result *result,
                                                     struct result_violation *crossing)
 {
-    double value = 0;
-    char observed[64];
+    struct crossing_value observed;
     if (spec->threshold_count != 1 || result_first_violation(result) != NULL ||
-        !crossing_is_in(spec->thresholds, result, &value)) {
+        !crossing_is_in(spec->thresholds, result, &observed)) {
         return NULL;
     }
     *crossing = (struct result_violation){.event = RESULT_EVENT_NONE};
     result_copy_text(crossing->check, sizeof(crossing->check), spec->thresholds->metric);
     (void)snprintf(crossing->message, sizeof(crossing->message), "%s: %s, observed %s",
-                   spec->thresholds->text, spec->thresholds->expression,
-                   threshold_format(&spec->thresholds->limit, value, observed, sizeof(observed)));
+                   spec->thresholds->text, spec->thresholds->expression, observed.text);
     return crossing;
 }
 

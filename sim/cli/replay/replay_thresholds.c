@@ -22,20 +22,18 @@ void replay_thresholds_list(const struct run_spec *spec, const struct run_result
     text_clear(json);
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *asked = &spec->thresholds[i];
-        double value = 0;
-        char observed[64];
-        if (!crossing_is_in(asked, result, &value)) {
+        struct crossing_value observed;
+        if (!crossing_is_in(asked, result, &observed)) {
             continue;
         }
-        threshold_format(&asked->limit, value, observed, sizeof(observed));
         text_clear(&name);
         text_printf(&name, "%s: %s", asked->text, asked->expression);
         text_add(&arguments->crossed, "  CROSSED ");
         text_add_escaped(&arguments->crossed, text_of(&name), escapes);
-        text_printf(&arguments->crossed, ", observed %s in this run\n", observed);
+        text_printf(&arguments->crossed, ", observed %s in this run\n", observed.text);
         text_add(json, json->length > 0 ? ",{" : "{");
         json_add_string(json, "name", text_of(&name));
-        json_add_string(json, "observed", observed);
+        json_add_string(json, "observed", observed.text);
         text_add(json, "}");
     }
     text_release(&name);
