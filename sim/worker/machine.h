@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#define SQUALL_VERSION "0.9.0"
+#define SQUALL_VERSION "0.10.0"
 
 /* Returns the version and a hash of this executable, such as "0.4.0 (build 9f1c...)". A campaign
  * verifies a sample of another build's stored runs before it reuses them. */
