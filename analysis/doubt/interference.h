@@ -106,7 +106,6 @@ const char *interference_doubted_threshold(struct judging *judging, uint32_t cel
                                            const struct interference *interference);
 /* Does the scenario limit the capacity of programs, raise the load, or test recovery from that? */
 bool interference_is_about_overload(const struct run_spec *spec);
-bool interference_has_cpu_costs(const struct run_spec *spec);
 /* The claim of a threshold, if it passed in the cell; else NULL. */
 const struct outcome_claim *interference_passed_threshold(const struct judging *judging,
                                                           uint32_t cell,

@@ -236,7 +236,7 @@ static void find_free_programs(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     uint32_t programs = 0;
-    bool has_costs = interference_has_cpu_costs(spec);
+    bool has_costs = spec_charges_cpu(spec);
     for (uint32_t i = 0; i < spec->group_count; i++) {
         if (spec_runs_programs(&spec->groups[i])) {
             programs++;

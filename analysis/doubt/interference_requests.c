@@ -12,22 +12,11 @@
 #include "analysis/figures/threshold_data.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
-
-bool interference_has_cpu_costs(const struct run_spec *spec)
-{
-    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (spec_has_cpu_costs(spec_program_of(at.part))) {
-            return true;
-        }
-    }
-    return false;
-}
 
 bool interference_is_about_overload(const struct run_spec *spec)
 {
-    bool is_overload = spec->metastability.is_asked || interference_has_cpu_costs(spec);
+    bool is_overload = spec->metastability.is_asked || spec_charges_cpu(spec);
     for (uint32_t i = 0; i < spec->load_count; i++) {
         is_overload = is_overload || spec_load_is_surge(spec, i);
     }

@@ -61,7 +61,7 @@ void judge_timing(struct judging *judging)
 {
     for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
         const struct run_spec *spec = judging->asked->cells[cell].spec;
-        if (!interference_has_cpu_costs(spec) || judging->outcome->cells[cell].runs == 0 ||
+        if (!spec_charges_cpu(spec) || judging->outcome->cells[cell].runs == 0 ||
             has_safety_violation(judging, cell)) {
             continue;
         }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/run_doubts.h"
 
-#include "analysis/doubt/interference.h"
 #include "analysis/evaluate/single_run.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/cursor.h"
@@ -21,7 +20,7 @@ static void warn(const char *subject, const char *word)
 const char *run_doubts_find(const struct run_spec *spec, const struct run_result *result)
 {
     /* Only a doubt about CPUs can withdraw a violation that the run has kept. */
-    if (result->verdict == VERDICT_FAIL && !interference_has_cpu_costs(spec)) {
+    if (result->verdict == VERDICT_FAIL && !spec_charges_cpu(spec)) {
         return NULL;
     }
     struct single_run judged;

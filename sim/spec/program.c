@@ -186,6 +186,16 @@ bool spec_has_cpu_costs(const struct spec_program *program)
     return has_costs;
 }
 
+bool spec_charges_cpu(const struct run_spec *spec)
+{
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (spec_has_cpu_costs(spec_program_of(at.part))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint32_t spec_written_costs(const struct spec_group *group)
 {
     uint32_t costs = group->host.written_costs;

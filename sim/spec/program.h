@@ -234,6 +234,8 @@ static inline bool spec_is_job(const struct spec_program *program)
 int64_t spec_cost_ns(const struct spec_program *program, int cost);
 /* Measured CPU time counts as a cost. */
 bool spec_has_cpu_costs(const struct spec_program *program);
+/* True if any program of the run has CPU costs. */
+bool spec_charges_cpu(const struct run_spec *spec);
 /* The CPU costs of a group's host and program that are neither 0 nor the default (cpu_cost.h). */
 uint32_t spec_written_costs(const struct spec_group *group);
 /* True if any program of the run has measured CPU time. */

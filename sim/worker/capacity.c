@@ -10,7 +10,6 @@
  * fewest users that reached the best goodput. */
 #include "sim/worker/capacity.h"
 
-#include "analysis/doubt/interference.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
@@ -199,7 +198,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
 bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1000s,
                       struct err *err)
 {
-    if (catalog_runs_programs(spec) && !interference_has_cpu_costs(spec)) {
+    if (catalog_runs_programs(spec) && !spec_charges_cpu(spec)) {
         return err_set(err, ERR_INPUT,
                        "real programs have no finite capacity without CPU costs, which 'squall "
                        "calibrate' measures and writes to the file in 'system.cpuCosts'");
