@@ -8,12 +8,7 @@ for package in "$@"; do
 done
 [ -n "$missing" ] || exit 0
 echo "installing:$missing"
-as_root=''
-if [ "$(id -u)" -ne 0 ]; then
-    command -v sudo >/dev/null || { echo "these packages are missing and sudo is not there:$missing" >&2; exit 2; }
-    as_root=sudo
-fi
-export DEBIAN_FRONTEND=noninteractive
-$as_root apt-get update -qq
+apt=$(dirname "$0")/apt.sh
+"$apt" update
 # shellcheck disable=SC2086
-$as_root apt-get install -y -qq --no-install-recommends $missing >/dev/null
+"$apt" install -y --no-install-recommends $missing

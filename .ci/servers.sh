@@ -21,7 +21,7 @@ unpack()
     [ ! -e "root/var/lib/dpkg/info/$1.list" ] || return 0
     echo "unpacking: $1"
     if ! apt-get download -qq "$1" 2>download.log; then
-        if [ "$(id -u)" -eq 0 ]; then apt-get update -qq; else sudo apt-get update -qq; fi
+        "${deps%/*}/apt.sh" update
         apt-get download -qq "$1"
     fi
     dpkg-deb -f "$1"_*.deb Depends | tr , '\n' | awk '$1 ~ /^(lib|zlib)/ && $1 !~ /^libllvm/ { print $1 }' | xargs "$deps"

@@ -17,19 +17,8 @@ mkdir -p "$out"
 [ -n "${OUT:-}" ] || trap 'rm -rf "$out"' EXIT
 
 install_missing() {
-    missing=
-    for package in g++ libns3-dev libsimgrid-dev python3-simpy3; do
-        dpkg -s "$package" >/dev/null 2>&1 || missing="$missing $package"
-    done
-    if [ -z "$missing" ] || [ "${INSTALL:-yes}" = no ]; then
-        return 0
-    fi
-    echo "installing$missing"
-    as_root=
-    [ "$(id -u)" = 0 ] || as_root=sudo
-    # shellcheck disable=SC2086  # a list of words
-    $as_root apt-get install -y -qq --no-install-recommends $missing >"$out/apt.log" 2>&1 ||
-        echo "peers.sh: could not install$missing; what is there is measured (see $out/apt.log)"
+    [ "${INSTALL:-yes}" = no ] || .ci/deps.sh g++ libns3-dev libsimgrid-dev python3-simpy3 ||
+        echo "peers.sh: could not install all peers; what is there is measured"
 }
 
 # build NAME COMMAND...: a program that cannot be built is left out.
