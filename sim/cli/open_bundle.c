@@ -145,7 +145,9 @@ static int enter(const char *path, const char **yaml, struct err *err)
         err_wrap(err, "'%.200s'", file);
         return fail(err);
     }
-    (void)realpath(file, own_path);
+    if (realpath(file, own_path) == nullptr) {
+        (void)snprintf(own_path, sizeof(own_path), "%s", file);
+    }
     own.view.name = arena_strdup(&memory, path);
     host_view_enter(&own.view);
     if (bundle_is_foreign()) {

@@ -6,24 +6,22 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
-version=14
+formatter=clang-format-22
 
 # The files of exempt.txt and the plugin headers of earlier releases are kept as they are.
 mapfile -t files < <(git ls-files -co --exclude-standard '*.c' '*.h' ':!tests/plugins/version-*' |
     grep -vxFf tests/tidy/exempt.txt | xargs ls 2>/dev/null)
 if [ "${1:-}" = fix ]; then
-    exec "$(command -v "clang-format-$version" || echo clang-format)" -i "${files[@]}"
-elif command -v "clang-format-$version" >/dev/null; then
-    report=$("clang-format-$version" --dry-run -Werror "${files[@]}" 2>&1)
+    exec "$formatter" -i "${files[@]}"
+elif command -v "$formatter" >/dev/null; then
+    report=$("$formatter" --dry-run -Werror "${files[@]}" 2>&1)
     status=$?
     places=$(awk -F: '/^[^ ]+:[0-9]+:[0-9]+: / && !seen[$1]++ { print $1 ":" $2 }' <<<"$report")
     if [ $status -eq 0 ]; then good; elif [ -z "$places" ]; then bad "clang-format failed: $report"; fi
     for place in $places; do
         bad "$place is not formatted. Run \`make format\`"
     done
-elif command -v clang-format >/dev/null; then
-    skip formatting "it needs another version of clang-format, $version"
 else
-    skip formatting 'clang-format is not installed'
+    skip formatting "$formatter is not installed"
 fi
 finish
