@@ -34,10 +34,7 @@ static void finish_sequential(struct check *check)
     finding_release(&finding);
 }
 
-#define WEAKER                                                                                     \
-    {                                                                                              \
-        .needs_op_history = true, .finish = check_finish_weaker                                    \
-    }
+#define WEAKER {.needs_op_history = true, .finish = check_finish_weaker}
 
 const struct check_ops check_causal = WEAKER;
 const struct check_ops check_causal_convergence = WEAKER;

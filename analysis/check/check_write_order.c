@@ -130,9 +130,14 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
 
 #define WRITE_ORDER                                                                                \
     {                                                                                              \
-        .needs_op_history = true, .sees = 1u << SQ_SEE_STORED,                                     \
-        .state_size = sizeof(struct write_order), .release = release, .begin = begin,              \
-        .on_seen = on_seen, .on_invoke = on_invoke, .on_complete = on_complete,                    \
+        .needs_op_history = true,                                                                  \
+        .sees = 1u << SQ_SEE_STORED,                                                               \
+        .state_size = sizeof(struct write_order),                                                  \
+        .release = release,                                                                        \
+        .begin = begin,                                                                            \
+        .on_seen = on_seen,                                                                        \
+        .on_invoke = on_invoke,                                                                    \
+        .on_complete = on_complete,                                                                \
         .finish = check_finish_weaker,                                                             \
     }
 

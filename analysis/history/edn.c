@@ -406,9 +406,9 @@ static bool read_string(struct edn_reader *reader, struct err *err)
 /* Goes to the end of a collection that has begun, whatever is in it: its last sign is left. */
 static void skim(struct edn_reader *reader)
 {
-    static const bool is_sign[256] = {
-        ['"'] = true, ['\\'] = true, [';'] = true, ['['] = true, ['('] = true,
-        ['{'] = true, [']'] = true,  [')'] = true, ['}'] = true};
+    static const bool is_sign[256] = {['"'] = true, ['\\'] = true, [';'] = true,
+                                      ['['] = true, ['('] = true,  ['{'] = true,
+                                      [']'] = true, [')'] = true,  ['}'] = true};
     const char *text = reader->text;
     size_t at = reader->at;
     for (uint32_t depth = 1; at < reader->size; at++) {

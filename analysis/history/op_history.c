@@ -159,7 +159,7 @@ int64_t op_history_offset(const struct op_history *op_history, uint32_t key, int
         return position;
     }
     const uint32_t known = position < count ? (uint32_t)position : count - 1;
-    const uint64_t offset = (uint64_t) * (int64_t *)vec_at(&op_history->offsets, first + known);
+    const uint64_t offset = (uint64_t)*(int64_t *)vec_at(&op_history->offsets, first + known);
     return (int64_t)(offset + (uint64_t)(position - known));
 }
 

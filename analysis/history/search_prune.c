@@ -226,8 +226,8 @@ bool search_prune_are_in_vain(const struct search_prune *needs, uint32_t changes
         const uint32_t key = sequential_spec_replaced(machine, i, &value);
         const struct need *old = need_of(needs, key, value);
         const struct need *new = need_of(needs, key, machine->cells[key].value);
-        if ((new != old &&old != NULL && old->readers > 0 && old->writers == 0) ||
-            (new != NULL &&is_early(needs, key, new))) {
+        if ((new != old && old != NULL && old->readers > 0 && old->writers == 0) ||
+            (new != NULL && is_early(needs, key, new))) {
             return true;
         }
     }

@@ -50,11 +50,9 @@
     {SQ_NAME_PROBE, "raft.membership-changed",                                                     \
      "the cluster committed a membership change that the scenario had requested, such as adding "  \
      "a node"},                                                                                    \
-    {                                                                                              \
-        SQ_NAME_PROBE, "raft.transferred",                                                         \
-            "a leadership transfer succeeded: the old leader saw its chosen successor become "     \
-            "leader"                                                                               \
-    }
+        {SQ_NAME_PROBE, "raft.transferred",                                                        \
+         "a leadership transfer succeeded: the old leader saw its chosen successor become "        \
+         "leader"}
 
 /* Handles a signal. False: it is not an operator signal. */
 bool operator_signal(struct replica *replica, const char *name, int64_t value);

@@ -72,7 +72,7 @@ static void add_end(struct writer *writer, uint32_t index, enum track track, str
     const int64_t at_ns = is_out ? event->start_ns : event->end_ns;
     const uint32_t lane = is_out ? event->who : event->whom;
     uint32_t slot = 0;
-    while (slot<ends->count &&*(int64_t *)vec_at(ends, slot)> at_ns) {
+    while (slot < ends->count && *(int64_t *)vec_at(ends, slot) > at_ns) {
         slot++;
     }
     if (slot == ends->count) {

@@ -23,10 +23,7 @@ struct word {
 #define DURATIONS(ns_)                                                                             \
     {"d", UINT64_C(86400000000000) * (ns_), 1}, {"h", UINT64_C(3600000000000) * (ns_), 1},         \
         {"m", UINT64_C(60000000000) * (ns_), 1}, {"s", UINT64_C(1000000000) * (ns_), 1},           \
-        {"ms", UINT64_C(1000000) * (ns_), 1}, {"us", UINT64_C(1000) * (ns_), 1},                   \
-    {                                                                                              \
-        "ns", (ns_), 1                                                                             \
-    }
+        {"ms", UINT64_C(1000000) * (ns_), 1}, {"us", UINT64_C(1000) * (ns_), 1}, {"ns", (ns_), 1}
 
 static const struct unit duration_units[] = {{"y", UINT64_C(31557600000000000), 1}, /* 365.25 d */
                                              DURATIONS(1)};

@@ -27,15 +27,13 @@
  */
 extern const char *const server_files[];
 
-static const struct template
-{
+static const struct template {
     const char *text; /* NULL: it is a recipe */
     const char *name;
     const char *former_name; /* or NULL */
     const char *former_question;
     bool has_family;
-}
-templates[] = {
+} templates[] = {
 #define TEMPLATE(file, ...) {.text = file##_yaml, __VA_ARGS__},
 #define RECIPE(file)        {.name = (file)},
 #define FAMILY(file)        {.name = (file), .has_family = true},

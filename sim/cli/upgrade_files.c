@@ -77,7 +77,7 @@ void upgrade_files_add(struct upgrade_files *batch, const char *path, const char
 
 static bool is_changed(const struct file *file)
 {
-    return file->new != NULL &&strcmp(file->old, file->new) != 0;
+    return file->new != NULL && strcmp(file->old, file->new) != 0;
 }
 
 static bool extends(const struct file *child, const struct file *base)

@@ -17,15 +17,10 @@
 #define DAY     (24 * HOUR)
 #define CENTURY (36500 * DAY)
 /* About 290 years, or 2.5 million hours. No longer time fits into nanoseconds. */
-#define MTTF_MAX (106000 * DAY)
-#define OBJECT(name_, keys_)                                                                       \
-    {                                                                                              \
-        .name = (name_), .keys = (keys_), .key_count = ARRAY_COUNT(keys_)                          \
-    }
+#define MTTF_MAX             (106000 * DAY)
+#define OBJECT(name_, keys_) {.name = (name_), .keys = (keys_), .key_count = ARRAY_COUNT(keys_)}
 #define OBJECT_SHORT(name_, keys_, short_)                                                         \
-    {                                                                                              \
-        .name = (name_), .keys = (keys_), .key_count = ARRAY_COUNT(keys_), .short_key = (short_)   \
-    }
+    {.name = (name_), .keys = (keys_), .key_count = ARRAY_COUNT(keys_), .short_key = (short_)}
 /* Distributions of a latency with jitter, in the order that build_jitter reads. */
 #define JITTER_DISTRIBUTIONS "none|uniform|exponential|lognormal|pareto"
 

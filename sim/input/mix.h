@@ -13,16 +13,16 @@ extern const struct schema_object fault_model_object;
 
 /* The key `faultModel` of the system and of a group. */
 #define MIX_FAULT_MODEL_KEY                                                                        \
-    {                                                                                              \
-        .name = "faultModel", .form = SCHEMA_OBJECT, .object = &fault_model_object,                \
-        .description =                                                                             \
-            "Faults that the software on these nodes is designed to tolerate. This section also "  \
-            "lists the administrative commands that squall may send, and the options that it may " \
-            "randomize. The section applies only if 'faultMix' turns on random fault injection. "  \
-            "A built-in model or a plugin can declare defaults for this section. Each key that "   \
-            "you set here overrides its default",                                                  \
-        .example = "{tolerates: [kill, partition], timeout: 200ms}"                                \
-    }
+    {.name = "faultModel",                                                                         \
+     .form = SCHEMA_OBJECT,                                                                        \
+     .object = &fault_model_object,                                                                \
+     .description =                                                                                \
+         "Faults that the software on these nodes is designed to tolerate. This section also "     \
+         "lists the administrative commands that squall may send, and the options that it may "    \
+         "randomize. The section applies only if 'faultMix' turns on random fault injection. "     \
+         "A built-in model or a plugin can declare defaults for this section. Each key that "      \
+         "you set here overrides its default",                                                     \
+     .example = "{tolerates: [kill, partition], timeout: 200ms}"}
 
 /* `group` is the system or one of its groups, before its options are completed. Returns it with the
  * options that the model lets the mix draw, less those that the scenario sets or sweeps. A

@@ -45,7 +45,7 @@ static struct shared {
     sem_t ended;
     volatile sig_atomic_t is_busy;
     volatile sig_atomic_t is_cancelled;
-} * shared;
+} *shared;
 
 static bool is_mode(const char *name)
 {

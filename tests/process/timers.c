@@ -141,7 +141,7 @@ static void vdso(void)
 static struct {
     pthread_mutex_t mutex;
     sem_t is_locked;
-} * shared;
+} *shared;
 
 static void *die_with_lock(void *unused)
 {

@@ -26,8 +26,8 @@ static void (*find(const char *name))(void)
 static bool has_leases(void)
 {
     const uint64_t version =
-        ((uint64_t(*)(uint64_t))find("instrumentation_request_abi_version"))(2);
-    const uint64_t lease = ((uint64_t(*)(size_t, uint64_t))find("notify_coverage_v2"))(1, 0);
+        ((uint64_t (*)(uint64_t))find("instrumentation_request_abi_version"))(2);
+    const uint64_t lease = ((uint64_t (*)(size_t, uint64_t))find("notify_coverage_v2"))(1, 0);
     const uint64_t *generation =
         ((const uint64_t *(*)(void))find("coverage_lease_generation_addr"))();
     return version == 2 && lease >> 40 == *generation && (lease & 0xfffff) > 0;
@@ -52,7 +52,7 @@ int main(int count, char **words)
         return 0;
     }
     size_t (*add_module)(size_t, const char *) =
-        (size_t(*)(size_t, const char *))find("init_coverage_module");
+        (size_t (*)(size_t, const char *))find("init_coverage_module");
     const size_t first = add_module(10, "first.sym.tsv");
     const size_t second = add_module(5, "second.sym.tsv");
     ((void (*)(uint32_t *, uint32_t *))find("__sanitizer_cov_trace_pc_guard_init"))(guards,
@@ -61,7 +61,7 @@ int main(int count, char **words)
     if (second != first + 10 || ((bool (*)(size_t))find("notify_coverage"))(second)) {
         return 1;
     }
-    printf("drew %" PRIu64 "\n", ((uint64_t(*)(void))find("fuzz_get_random"))());
+    printf("drew %" PRIu64 "\n", ((uint64_t (*)(void))find("fuzz_get_random"))());
     /* The message has a line break, and is longer than the library's buffer. */
     (void)snprintf(message, sizeof(message),
                    "{\"antithesis_assert\": {\n%3000s\"message\": \"intact\", \"hit\": true, "

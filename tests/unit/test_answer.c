@@ -63,9 +63,9 @@ static void check_answer(const char *check, enum result result)
     add_runs(&judged, check, result);
     CHECK_EQUAL(judge(&judged), statuses[result]);
     const struct outcome_answer *answer = &judged.outcome.answer;
-    const char *const data[RESULT_COUNT] = {
-        [PASSED] = "4",      [FAILED] = "1 ... 4", [EXPECTED] = "1 ... 4",
-        [UNDECIDED] = check, [IDLE] = check,       [INTERRUPTED] = "3 ... 4"};
+    const char *const data[RESULT_COUNT] = {[PASSED] = "4",         [FAILED] = "1 ... 4",
+                                            [EXPECTED] = "1 ... 4", [UNDECIDED] = check,
+                                            [IDLE] = check,         [INTERRUPTED] = "3 ... 4"};
     CHECK_EQUAL(starts_with(answer->text, phrases->passed), result == PASSED);
     CHECK_EQUAL(starts_with(answer->text, phrases->failed), result == FAILED || result == EXPECTED);
     CHECK_MENTIONS(answer->text, data[result]);

@@ -11,10 +11,7 @@
 #define PAGE 4096UL
 #define NOP  0x90
 
-#define BYTES(text)                                                                                \
-    {                                                                                              \
-        text, sizeof(text) - 1                                                                     \
-    }
+#define BYTES(text) {text, sizeof(text) - 1}
 
 struct bytes {
     const char *data;

@@ -9,10 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BYTES(literal)                                                                             \
-    {                                                                                              \
-        literal, sizeof(literal) - 1                                                               \
-    }
+#define BYTES(literal) {literal, sizeof(literal) - 1}
 #define SECRET "hush  0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef0123456789"
 
 /* In the order of one connection for each protocol. */

@@ -16,10 +16,7 @@
     "faults: [" faults "]\n"
 
 /* With each of the models. */
-#define SCENARIOS(...)                                                                             \
-    {                                                                                              \
-        SCENARIO("raft", __VA_ARGS__), SCENARIO("raft-sqlite", __VA_ARGS__)                        \
-    }
+#define SCENARIOS(...) {SCENARIO("raft", __VA_ARGS__), SCENARIO("raft-sqlite", __VA_ARGS__)}
 
 #define TOLD(signal, value, when)                                                                  \
     "{name: " signal #value ", kind: AppChaos, signal: " signal ", value: " #value                 \

@@ -20,7 +20,7 @@
 static struct shared {
     pid_t ran[SEEDS_MAX]; /* the process that ran the seed last */
     int boots[SEEDS_MAX]; /* how often */
-} * shared;
+} *shared;
 
 /* What came out, in the order of delivery. */
 struct outcomes {

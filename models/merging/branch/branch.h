@@ -94,10 +94,8 @@ enum branch_option {
             "a git merge used an older common ancestor as its base, because finding the exact "    \
             "base exceeded a recursion limit. This happens after a long series of criss-cross "    \
             "merges, in which two nodes merge each other's commits at the same time"},             \
-    {                                                                                              \
-        SQ_NAME_PROBE, "branch.criss-cross",                                                       \
-            "two git branches had several merge bases (a criss-cross merge)"                       \
-    }
+        {SQ_NAME_PROBE, "branch.criss-cross",                                                      \
+         "two git branches had several merge bases (a criss-cross merge)"}
 
 enum branch_topology { TOPOLOGY_ALL, TOPOLOGY_HUB };
 enum branch_squash { SQUASH_KNOWN, SQUASH_ANY };

@@ -630,10 +630,8 @@ static const struct sq_name names[] = {
      "the Datalog text in the options 'facts' and 'questions' is valid"},
     {SQ_NAME_COUNTER, "facts.given-up", "queries that exceeded 'stepsMax'"},
 #define NAME(number)                                                                               \
-    {                                                                                              \
-        SQ_NAME_GAUGE, QUESTION_GAUGE(number),                                                     \
-            "number of results of query " #number " in the option 'questions'"                     \
-    }
+    {SQ_NAME_GAUGE, QUESTION_GAUGE(number),                                                        \
+     "number of results of query " #number " in the option 'questions'"}
     NAME(1),
     NAME(2),
     NAME(3),

@@ -115,10 +115,8 @@ sq_node gossip_peer(struct sq_env *env, enum gossip_topology topology);
     {SQ_NAME_COUNTER, "gossip.sent-bytes", "bytes sent to other nodes"},                           \
         {SQ_NAME_COUNTER, "gossip.sent-deltas",                                                    \
          "deltas (incremental updates) sent to other nodes"},                                      \
-    {                                                                                              \
-        SQ_NAME_COUNTER, "gossip.sent-states",                                                     \
-            "number of times that a node sent its full state instead of only the missing updates"  \
-    }
+        {SQ_NAME_COUNTER, "gossip.sent-states",                                                    \
+         "number of times that a node sent its full state instead of only the missing updates"}
 
 /* -------------------------------------------------------------------------------- serialisation */
 

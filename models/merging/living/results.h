@@ -70,10 +70,8 @@ void results_tick(struct results *results);
         {SQ_NAME_INVARIANT, "living.published-once",                                               \
          "a subscriber to a continuous query never accepts the same version of the query's "       \
          "result twice"},                                                                          \
-    {                                                                                              \
-        SQ_NAME_INVARIANT, "living.failure-reminded",                                              \
-            "if a subscriber rejects a query result or does not acknowledge it in time, the node " \
-            "resends that result"                                                                  \
-    }
+        {SQ_NAME_INVARIANT, "living.failure-reminded",                                             \
+         "if a subscriber rejects a query result or does not acknowledge it in time, the node "    \
+         "resends that result"}
 
 #endif

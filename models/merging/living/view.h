@@ -76,10 +76,8 @@ void views_log(struct views *views, const struct views_request *request, struct 
         {SQ_NAME_COUNTER, "living.late-changes",                                                   \
          "number of updates that arrived out of order, so that a node recomputed the key's value " \
          "from its log"},                                                                          \
-    {                                                                                              \
-        SQ_NAME_INVARIANT, "living.view-is-fold",                                                  \
-            "replaying a key's changes from the node's log gives the same value as that key's "    \
-            "materialized view"                                                                    \
-    }
+        {SQ_NAME_INVARIANT, "living.view-is-fold",                                                 \
+         "replaying a key's changes from the node's log gives the same value as that key's "       \
+         "materialized view"}
 
 #endif

@@ -93,11 +93,9 @@ enum merge_outcome merge_lawfully(const struct merge_type *type, struct merge_bu
 
 /* For sq_model.names of models that call merge_lawfully. */
 #define MERGE_LAWS_NAME                                                                            \
-    {                                                                                              \
-        SQ_NAME_INVARIANT, "merge.laws",                                                           \
-            "the merge function satisfies its algebraic laws, such as commutativity, on all "      \
-            "states that the run reached"                                                          \
-    }
+    {SQ_NAME_INVARIANT, "merge.laws",                                                              \
+     "the merge function satisfies its algebraic laws, such as commutativity, on all "             \
+     "states that the run reached"}
 
 /* Iterates over the texts of a register, set, log, queue or rope, in order. `rest` is the unread
  * part of the state. Use it for non-numeric text, which `apply` cannot return. The value of a

@@ -85,7 +85,7 @@ static void on_delivery(void *context, const struct delivery *delivery)
     vec_release(&result.metrics);
     if (delivery->order.is_recheck) {
         batch->recheck_status = result.verdict == VERDICT_ERROR || batch->is_cut ? EXIT_UNKNOWN
-                                : result.digest == delivery->digest_again        ? EXIT_HELD
+                                : result.digest == delivery->digest_again ? EXIT_HELD
                                                                           : EXIT_NONDETERMINISM;
     }
 }

@@ -13,21 +13,16 @@
  * text. A command's own keys begin at EXPERIMENT_KEY_OWN. --arms is 'all', or 'stuck', which
  * disables the probe by a setting. */
 enum { EXPERIMENT_KEY_LOAD = 256, EXPERIMENT_KEY_TRIGGER, EXPERIMENT_KEY_ARMS, EXPERIMENT_KEY_OWN };
-#define EXPERIMENT_LOAD(about)                                                                     \
-    {                                                                                              \
-        "load", EXPERIMENT_KEY_LOAD, "[PATH=]FROM..TO[/COUNT]", 0, about, 0                        \
-    }
-#define EXPERIMENT_TRIGGER(form, about)                                                            \
-    {                                                                                              \
-        "trigger", EXPERIMENT_KEY_TRIGGER, form, 0, about, 0                                       \
-    }
+#define EXPERIMENT_LOAD(about) {"load", EXPERIMENT_KEY_LOAD, "[PATH=]FROM..TO[/COUNT]", 0, about, 0}
+#define EXPERIMENT_TRIGGER(form, about) {"trigger", EXPERIMENT_KEY_TRIGGER, form, 0, about, 0}
 #define EXPERIMENT_ARMS                                                                            \
-    {                                                                                              \
-        "arms", EXPERIMENT_KEY_ARMS, "all|stuck", 0,                                               \
-            "stuck: skip the mitigation run; faster, but metastable and permanent failures are "   \
-            "not distinguished (default all)",                                                     \
-            0                                                                                      \
-    }
+    {"arms",                                                                                       \
+     EXPERIMENT_KEY_ARMS,                                                                          \
+     "all|stuck",                                                                                  \
+     0,                                                                                            \
+     "stuck: skip the mitigation run; faster, but metastable and permanent failures are "          \
+     "not distinguished (default all)",                                                            \
+     0}
 /* Parses the shared options. A command with its own options calls it for all other keys. The
  * parser's input is the command's arguments, which begin with a struct experiment_options. */
 error_t experiment_parse(int key, char *argument, struct argp_state *state);

@@ -45,10 +45,10 @@ static void add_address(struct text *out, bool is_known, uint64_t address)
 
 static void add_thread(struct text *out, const struct stack_thread *thread)
 {
-    static const char *const states[] = {
-        [STACK_RUNNING] = "running", [STACK_RUNNABLE] = "runnable", [STACK_STOPPED] = "stopped",
-        [STACK_IN_CALL] = "call",    [STACK_FUTEX] = "futex",       [STACK_LOCK] = "lock",
-        [STACK_JOIN] = "join"};
+    static const char *const states[] = {[STACK_RUNNING] = "running", [STACK_RUNNABLE] = "runnable",
+                                         [STACK_STOPPED] = "stopped", [STACK_IN_CALL] = "call",
+                                         [STACK_FUTEX] = "futex",     [STACK_LOCK] = "lock",
+                                         [STACK_JOIN] = "join"};
     json_add_line(out, NULL, "{");
     json_add_integer(out, "pid", thread->pid);
     json_add_integer(out, "tid", thread->tid);

@@ -322,8 +322,8 @@ static uint32_t put_checks(const struct deployment *deployment,
                            const struct service_request *request, uint32_t checks,
                            struct outline *item)
 {
-    const char *texts[] = {
-        [PAGE_TEXT] = text_of_page(deployment->arena, request), [PAGE_END] = request->end};
+    const char *texts[] = {[PAGE_TEXT] = text_of_page(deployment->arena, request),
+                           [PAGE_END] = request->end};
     checks &= (texts[PAGE_TEXT] != NULL ? 1U << PAGE_TEXT : 0) |
               (texts[PAGE_END] != NULL ? 1U << PAGE_END : 0) |
               (request->body_bytes >= PAGE_BYTES_MIN ? 1U << PAGE_LENGTH : 0);

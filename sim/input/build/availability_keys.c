@@ -5,23 +5,25 @@
 #include "sim/input/build/build_episodes.h"
 
 #define MTTF_KEY(owner, usual)                                                                     \
-    {                                                                                              \
-        .name = "mttf", .form = SCHEMA_EITHER, .type = SCHEMA_DURATION,                            \
-        .object = &mean_law_object, .max = MTTF_MAX,                                               \
-        .description = "Mean time to failure (MTTF) of " owner                                     \
-                       ". A plain duration gives the mean of an exponential distribution. For "    \
-                       "another distribution, write a mapping of its parameters",                  \
-        .example = (usual)                                                                         \
-    }
+    {.name = "mttf",                                                                               \
+     .form = SCHEMA_EITHER,                                                                        \
+     .type = SCHEMA_DURATION,                                                                      \
+     .object = &mean_law_object,                                                                   \
+     .max = MTTF_MAX,                                                                              \
+     .description = "Mean time to failure (MTTF) of " owner                                        \
+                    ". A plain duration gives the mean of an exponential distribution. For "       \
+                    "another distribution, write a mapping of its parameters",                     \
+     .example = (usual)}
 #define MTTR_KEY(owner, usual)                                                                     \
-    {                                                                                              \
-        .name = "mttr", .form = SCHEMA_EITHER, .type = SCHEMA_DURATION,                            \
-        .object = &mean_law_object, .max = CENTURY,                                                \
-        .description = "Mean time to repair (MTTR) of " owner                                      \
-                       ". A plain duration gives the mean of an exponential distribution. For "    \
-                       "another distribution, write a mapping of its parameters",                  \
-        .example = (usual)                                                                         \
-    }
+    {.name = "mttr",                                                                               \
+     .form = SCHEMA_EITHER,                                                                        \
+     .type = SCHEMA_DURATION,                                                                      \
+     .object = &mean_law_object,                                                                   \
+     .max = CENTURY,                                                                               \
+     .description = "Mean time to repair (MTTR) of " owner                                         \
+                    ". A plain duration gives the mean of an exponential distribution. For "       \
+                    "another distribution, write a mapping of its parameters",                     \
+     .example = (usual)}
 
 static const struct schema_key placement_keys[] = {
     {.name = "name",

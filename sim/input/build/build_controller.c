@@ -181,7 +181,7 @@ static const char *refuse_entry(const struct spec_controller *controller,
     case SPEC_CONTROLLER_STRATEGY:
         return controller->strategy == SPEC_STRATEGY_ON_DELETE && !is_set         ? "a StatefulSet"
                : controller->strategy == SPEC_STRATEGY_RECREATE && !is_deployment ? "a Deployment"
-               : is_set || is_deployment                                          ? NULL
+               : is_set || is_deployment ? NULL
                                          : "a StatefulSet or a Deployment";
     case SPEC_CONTROLLER_SURGE:
     case SPEC_CONTROLLER_UNAVAILABLE:

@@ -102,12 +102,15 @@
              "the pages are marked clean, so their data is lost, as on Linux.\n      With "        \
              "'dirty', the pages stay dirty and the next fsync writes them, as on FreeBSD",        \
          .example = "dirty"},                                                                      \
-    {                                                                                              \
-        .name = "sector", .type = SCHEMA_SIZE, .initial = "512B", .min = 512, .max = 4096,         \
-        .description = "Sector size, 512B or 4KiB. A write that a power loss interrupts keeps or " \
-                       "loses whole sectors",                                                      \
-        .example = "4KiB"                                                                          \
-    }
+        {.name = "sector",                                                                         \
+         .type = SCHEMA_SIZE,                                                                      \
+         .initial = "512B",                                                                        \
+         .min = 512,                                                                               \
+         .max = 4096,                                                                              \
+         .description =                                                                            \
+             "Sector size, 512B or 4KiB. A write that a power loss interrupts keeps or "           \
+             "loses whole sectors",                                                                \
+         .example = "4KiB"}
 
 static const struct schema_key device_keys[] = {DEVICE_KEYS};
 static const struct schema_object device_object = OBJECT("device", device_keys);

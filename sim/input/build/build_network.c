@@ -116,13 +116,14 @@ static const struct schema_object duplicate_object =
          .max = 100,                                                                               \
          .description = RETRIES_TEXT,                                                              \
          .example = "5"},                                                                          \
-    {                                                                                              \
-        .name = "order", .type = SCHEMA_CHOICE, .choices = "fifo|any", .initial = "fifo",          \
-        .description = "Order in which messages between two nodes arrive. With 'fifo', they "      \
-                       "arrive in the order sent. With 'any', they can be reordered, and the "     \
-                       "link uses datagrams regardless of 'transport'",                            \
-        .example = "any"                                                                           \
-    }
+        {.name = "order",                                                                          \
+         .type = SCHEMA_CHOICE,                                                                    \
+         .choices = "fifo|any",                                                                    \
+         .initial = "fifo",                                                                        \
+         .description = "Order in which messages between two nodes arrive. With 'fifo', they "     \
+                        "arrive in the order sent. With 'any', they can be reordered, and the "    \
+                        "link uses datagrams regardless of 'transport'",                           \
+         .example = "any"}
 
 static const struct schema_key link_keys[] = {LINK_KEYS};
 static const struct schema_object link_object = OBJECT("link", link_keys);

@@ -7,13 +7,13 @@
 #include "sim/input/language.h"
 
 #define CORRELATION                                                                                \
-    {                                                                                              \
-        .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
-        .description = "Correlation between the fault's effects on consecutive messages of a "     \
-                       "link. With a correlation, the affected messages come in bursts. As in "    \
-                       "Linux netem, a correlation also distorts the rate: a fault configured "    \
-                       "for 5% of the messages affects less than 5%"                               \
-    }
+    {.name = "correlation",                                                                        \
+     .type = SCHEMA_PERCENT,                                                                       \
+     .example = "25%",                                                                             \
+     .description = "Correlation between the fault's effects on consecutive messages of a "        \
+                    "link. With a correlation, the affected messages come in bursts. As in "       \
+                    "Linux netem, a correlation also distorts the rate: a fault configured "       \
+                    "for 5% of the messages affects less than 5%"}
 
 static const struct schema_key reorder_keys[] = {
     {.name = "reorder",

@@ -96,10 +96,7 @@ static const struct schema_key health_keys[] = {
          .example = "[CMD, pg_isready]"},
 };
 
-#define ROLE(word, text)                                                                           \
-    {                                                                                              \
-        .name = (word), TEXTS, .description = "Pattern of the lines " text                         \
-    }
+#define ROLE(word, text) {.name = (word), TEXTS, .description = "Pattern of the lines " text}
 
 static const struct schema_key role_keys[] = {
     [SQ_ROLE_NONE] = ROLE("none", "after which the node has no role"),
@@ -149,9 +146,7 @@ static const struct schema_key credential_keys[] = {
 };
 
 #define OBJECT(title, table)                                                                       \
-    {                                                                                              \
-        .name = (title), .keys = (table), .key_count = ARRAY_COUNT(table), .has_options = true     \
-    }
+    {.name = (title), .keys = (table), .key_count = ARRAY_COUNT(table), .has_options = true}
 
 static const struct schema_object condition_object = OBJECT("readiness", condition_keys);
 static const struct schema_object health_object = OBJECT("healthcheck", health_keys);

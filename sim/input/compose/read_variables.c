@@ -33,8 +33,7 @@ const char *reading_variable(const struct reading_scope *scope, const char *name
 
 /* ------------------------------------------------------------------------------- interpolation */
 
-struct template
-{
+struct template {
     struct reading *reading;
     const struct reading_scope *scope;
     const struct yaml_node *origin;

@@ -335,7 +335,7 @@ static const struct yaml_node *normalize_map(struct kubernetes_report *report, s
         const char *key = node->keys[i]->text;
         const struct field field = {report, scope, find_row(scope, key), key};
         entries.values[i] = is_absent(field.row, node->items[i]) ? NULL
-                            : field.row == NULL                  ? node->items[i]
+                            : field.row == NULL ? node->items[i]
                                                 : normalize_value(&field, node->items[i]);
     }
     for (const struct row *row = scope.first; row->type != HEADING; row++) {

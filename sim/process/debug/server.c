@@ -27,10 +27,10 @@ static const char *program_of(const struct server *server)
 /* gdb has its own signal numbers. */
 static uint32_t gdb_signal(int signal)
 {
-    static const uint8_t different[32] = {
-        [SIGBUS] = 10,  [SIGUSR1] = 30, [SIGUSR2] = 31, [SIGSTKFLT] = 143,
-        [SIGCHLD] = 20, [SIGCONT] = 19, [SIGSTOP] = 17, [SIGTSTP] = 18,
-        [SIGURG] = 16,  [SIGIO] = 23,   [SIGPWR] = 32,  [SIGSYS] = 12};
+    static const uint8_t different[32] = {[SIGBUS] = 10,     [SIGUSR1] = 30, [SIGUSR2] = 31,
+                                          [SIGSTKFLT] = 143, [SIGCHLD] = 20, [SIGCONT] = 19,
+                                          [SIGSTOP] = 17,    [SIGTSTP] = 18, [SIGURG] = 16,
+                                          [SIGIO] = 23,      [SIGPWR] = 32,  [SIGSYS] = 12};
     const uint32_t number = (uint32_t)signal;
     return number < 32    ? different[number] != 0 ? different[number] : number
            : number == 32 ? 77

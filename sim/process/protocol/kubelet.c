@@ -340,7 +340,7 @@ static void knock(struct sq_env *env, void *port)
 {
     struct kubelet *kubelet = kubelet_of(env);
     const uint32_t socket =
-        tcp_open_client(process_of(env), (uint32_t) * (const int64_t *)port,
+        tcp_open_client(process_of(env), (uint32_t)*(const int64_t *)port,
                         tcp_kubelet_address(kubelet->client.opened++), &kubelet->knock);
     if (socket != SHM_SOCKETS) {
         tcp_stream(process_of(env), socket)->ends_at_fin = true;

@@ -25,7 +25,7 @@
 #define SHM_NOBODY ((struct credentials){.user = 65534, .group = 65534})
 
 /* In a signal set, bit i is signal i + 1. */
-#define SIGNAL_BIT(signal) (UINT64_C(1) << ((signal)-1))
+#define SIGNAL_BIT(signal) (UINT64_C(1) << ((signal) - 1))
 
 /* A futex word with the values of enum shm_turn_state. shm.h explains the turn. */
 typedef uint32_t shm_turn;

@@ -39,7 +39,7 @@ static struct process {
     raft_io_tick_cb on_tick;
     raft_io_recv_cb on_receive;
     struct tape_slots requests;
-} * process; /* whose turn it is */
+} *process; /* whose turn it is */
 
 static struct {
     void *room;

@@ -19,7 +19,7 @@ static volatile struct {
     bool is_in_call;
     bool has_returned;
     char text[512]; /* the peer's output */
-} * shared;
+} *shared;
 
 bool peer_exists(void)
 {

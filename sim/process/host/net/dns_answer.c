@@ -129,10 +129,10 @@ static void trace_answer(struct sq_env *env, const struct dns_query *query,
                                         [ns_t_txt] = "TXT",
                                         [ns_t_aaaa] = "AAAA",
                                         [ns_t_srv] = "SRV"};
-    static const char *const rcodes[] = {
-        [ns_r_noerror] = "NOERROR",   [ns_r_formerr] = "FORMERR", [ns_r_servfail] = "SERVFAIL",
-        [ns_r_nxdomain] = "NXDOMAIN", [ns_r_notimpl] = "NOTIMP",  [ns_r_refused] = "REFUSED",
-        [ns_r_badvers] = "BADVERS"};
+    static const char *const rcodes[] = {[ns_r_noerror] = "NOERROR",   [ns_r_formerr] = "FORMERR",
+                                         [ns_r_servfail] = "SERVFAIL", [ns_r_nxdomain] = "NXDOMAIN",
+                                         [ns_r_notimpl] = "NOTIMP",    [ns_r_refused] = "REFUSED",
+                                         [ns_r_badvers] = "BADVERS"};
     char text[NS_MAXDNAME + 128];
     if (!env->trace->detail(env, NULL)) {
         return;

@@ -112,7 +112,7 @@ static long set_two_ids(struct shm_ids *ids, const long *arg)
     struct shm_ids new = {or_else(arg[0], ids->real), or_else(arg[1], ids->effective), ids->saved,
                           0};
     if (!may_change(ids) &&
-        ((new.real != ids->real &&new.real != ids->effective) || !is_one_of(ids, new.effective))) {
+        ((new.real != ids->real && new.real != ids->effective) || !is_one_of(ids, new.effective))) {
         return -EPERM;
     }
     if ((uint32_t)arg[0] != UNCHANGED || or_else(arg[1], ids->real) != ids->real) {
@@ -127,7 +127,7 @@ static long set_three_ids(struct shm_ids *ids, const long *arg)
                                 or_else(arg[2], ids->saved), 0};
     const bool are_own =
         is_one_of(ids, new.real) && is_one_of(ids, new.effective) && is_one_of(ids, new.saved);
-    if (new.real == ids->real &&new.saved == ids->saved && (uint32_t)arg[1] == UNCHANGED) {
+    if (new.real == ids->real && new.saved == ids->saved && (uint32_t)arg[1] == UNCHANGED) {
         return 0; /* the file system id stays too */
     }
     return are_own || may_change(ids) ? commit(ids, new) : -EPERM;

@@ -198,7 +198,7 @@ struct library {
         uint32_t filter_words;
         uint32_t filter_shift;
         uint64_t filter[]; /* the buckets and the chains follow it */
-    } * hash;              /* DT_GNU_HASH */
+    } *hash;               /* DT_GNU_HASH */
 };
 
 /* Some versions of glibc's dynamic linker have already added the base to the addresses. */

@@ -137,8 +137,8 @@ void sensitive_replace(const long *arg)
 
 void sensitive_report(long descriptor)
 {
-    static const enum shm_refusal reasons[] = {
-        [SENSITIVE_ENTROPY] = REFUSAL_ENTROPY, [SENSITIVE_QUERY] = REFUSAL_CPU_QUERY};
+    static const enum shm_refusal reasons[] = {[SENSITIVE_ENTROPY] = REFUSAL_ENTROPY,
+                                               [SENSITIVE_QUERY] = REFUSAL_CPU_QUERY};
     for (uint32_t kind = 0; kind <= SENSITIVE_QUERY; kind++) {
         if (!has_unreplaced[kind]) {
             continue;

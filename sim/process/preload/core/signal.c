@@ -99,7 +99,7 @@ long sys_sigaction(const long *arg)
     const struct shm_action old = *action;
     if (arg[1] != 0) {
         const struct shm_action new = *POINTER(const struct shm_action, arg[1]);
-        *action = (struct shm_action){new.handler, new.flags &KNOWN_FLAGS, new.restorer,
+        *action = (struct shm_action){new.handler, new.flags & KNOWN_FLAGS, new.restorer,
                                       new.mask & ~UNBLOCKABLE};
         if (shm_signal_effect(own_process(), signal) == SIGNAL_IS_IGNORED) {
             shm_signal_discard(shm, process_self(), SIGNAL_BIT(signal));

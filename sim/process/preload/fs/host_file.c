@@ -186,7 +186,7 @@ static uint64_t number_of(const struct stat *status)
         return inode + (UINT16_MAX + UINT64_C(1)) * SHM_HOST_CLASSES;
     }
     const uint32_t earlier = files->host_class_size[class]++;
-    const uint32_t number = 2 + (uint32_t) class + earlier * SHM_HOST_CLASSES;
+    const uint32_t number = 2 + (uint32_t)class + earlier * SHM_HOST_CLASSES;
     files->host_inode[files->host_inodes++] =
         (struct shm_host_inode){device, inode, number, *bucket};
     *bucket = (uint16_t)files->host_inodes;

@@ -82,6 +82,6 @@ static long open_device(struct path *path, const struct fs_call *call)
     return path_call_below(path, MOUNT_OPEN, call);
 }
 
-const struct mount_ops device_mount_ops = {
-    .handler = {
-        [MOUNT_OPEN] = open_device, [MOUNT_STAT] = stat_device, [MOUNT_ACCESS] = access_device}};
+const struct mount_ops device_mount_ops = {.handler = {[MOUNT_OPEN] = open_device,
+                                                       [MOUNT_STAT] = stat_device,
+                                                       [MOUNT_ACCESS] = access_device}};

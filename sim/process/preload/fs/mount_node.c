@@ -218,10 +218,11 @@ static void claim_overlay(struct path *path, const char *rest)
 }
 
 #define NODE_OPERATIONS                                                                            \
-    .handler =                                                                                     \
-        {[MOUNT_OPEN] = open_node, [MOUNT_STAT] = stat_node,         [MOUNT_STATFS] = statfs_node, \
-         [MOUNT_ACCESS] = request, [MOUNT_READLINK] = readlink_node, [MOUNT_ENTER] = enter_node,   \
-         [MOUNT_CHANGE] = request, [MOUNT_SOCKET] = request,         [MOUNT_LOAD] = load_node},    \
+    .handler = {[MOUNT_OPEN] = open_node,         [MOUNT_STAT] = stat_node,                        \
+                [MOUNT_STATFS] = statfs_node,     [MOUNT_ACCESS] = request,                        \
+                [MOUNT_READLINK] = readlink_node, [MOUNT_ENTER] = enter_node,                      \
+                [MOUNT_CHANGE] = request,         [MOUNT_SOCKET] = request,                        \
+                [MOUNT_LOAD] = load_node},                                                         \
     .change_pair = request_pair, .descend = descend_node, .name = name_node
 
 const struct mount_ops node_mount_ops = {NODE_OPERATIONS, .look_up = look_up_node};

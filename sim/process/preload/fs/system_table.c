@@ -156,8 +156,8 @@ static void write_resolver(struct system_text *text)
 /* UTC in version 2 of tzfile(5): two equal blocks with one type and no transitions, and a rule. */
 static void write_time_zone(struct system_text *text)
 {
-    static const char block[54] = {
-        'T', 'Z', 'i', 'f', '2', [39] = 1, [43] = 4, [50] = 'U', 'T', 'C'};
+    static const char block[54] = {'T',      'Z',      'i',        'f', '2',
+                                   [39] = 1, [43] = 4, [50] = 'U', 'T', 'C'};
     system_append(text, block, sizeof(block));
     system_append(text, block, sizeof(block));
     system_put(text, "\nUTC0\n");
@@ -616,18 +616,9 @@ static const char controllers[] = "#subsys_name\thierarchy\tnum_cgroups\tenabled
 
 /* --------------------------------------------------------------------------------------- table */
 
-#define TEXT(path, content)                                                                        \
-    {                                                                                              \
-        path, SYSTEM_FILE, content, NULL                                                           \
-    }
-#define WRITTEN(path, writer)                                                                      \
-    {                                                                                              \
-        path, SYSTEM_FILE, NULL, writer                                                            \
-    }
-#define OTHER(path, type)                                                                          \
-    {                                                                                              \
-        path, type, NULL, NULL                                                                     \
-    }
+#define TEXT(path, content)   {path, SYSTEM_FILE, content, NULL}
+#define WRITTEN(path, writer) {path, SYSTEM_FILE, NULL, writer}
+#define OTHER(path, type)     {path, type, NULL, NULL}
 #define NETWORK(path)                                                                              \
     WRITTEN(path "/dev", system_write_interfaces),                                                 \
         WRITTEN(path "/if_inet6", write_ipv6_addresses), WRITTEN(path "/igmp", system_write_igmp), \
