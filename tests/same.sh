@@ -12,33 +12,29 @@ set -eu
 cd "$(dirname "$0")/.."
 root=$PWD
 
-# The columns of a table that a run decides, as an SQL list. Sums of reals differ in their last digits by the order of rows.
-columns_of()
-{
-    sqlite3 "$1" "SELECT group_concat(iif(type = 'REAL', 'printf(''%.12g'', t.\"' || name || '\")', 't.\"' || name || '\"')) \
-        FROM pragma_table_info('$2') WHERE name NOT LIKE '%\_id' ESCAPE '\\'"
-}
-
-# rows FILE FOLDER: each table as text, with cell and seed in the place of identities.
+# rows FILE FOLDER: each table as text, with cell and seed in the place of identities. This query writes one query for each table.
+# Sums of reals differ in their last digits by the order of rows.
 rows()
 {
     mkdir -p "$2"
-    for table in $(sqlite3 "$1" "SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name"); do
-        case $table in build | shard | shard_plan | cell_identity | run_cost | computation | recheck | input | run_input | sqlite_*) continue ;; esac
-        from="FROM \"$table\" t"
-        keys="''"
-        if [ "$(sqlite3 "$1" "SELECT count(*) FROM pragma_table_info('$table') WHERE name = 'run_id'")" = 1 ]; then
-            from="$from JOIN run r ON r.run_id = t.run_id JOIN cell c ON c.cell_id = r.cell_id"
-            keys='c.label, r.seed'
-        elif [ "$(sqlite3 "$1" "SELECT count(*) FROM pragma_table_info('$table') WHERE name = 'cell_id'")" = 1 ]; then
-            from="$from JOIN cell c ON c.cell_id = t.cell_id"
-            keys='c.label'
-        fi
-        sqlite3 "$1" "SELECT $keys, $(columns_of "$1" "$table") $from" | LC_ALL=C sort >"$2/$table"
-    done
+    sqlite3 "$1" <<'END' | (cd "$2" && sqlite3 -bail "$1")
+WITH tables AS (
+    SELECT s.name, max(c.name = 'run_id') AS has_run, max(c.name = 'cell_id') AS has_cell,
+        group_concat(printf(iif(c.type = 'REAL', 'printf(''|%%.12g'', t."%w")', '''|'' || quote(t."%w")'), c.name), ' || ')
+            FILTER (WHERE c.name NOT LIKE '%\_id' ESCAPE '\') AS columns
+    FROM sqlite_schema s, pragma_table_info(s.name) c
+    WHERE s.type = 'table' AND s.name NOT LIKE 'sqlite%' AND s.name NOT IN
+        ('build', 'shard', 'shard_plan', 'cell_identity', 'run_cost', 'computation', 'recheck', 'input', 'run_input', 'episode_record')
+    GROUP BY s.name)
+SELECT printf('.once %s%sSELECT %s%s FROM "%w" t %s ORDER BY 1;', name, char(10),
+    iif(has_run, 'c.label || ''|'' || r.seed || ', iif(has_cell, 'c.label || ', '')), columns, name,
+    iif(has_run, 'JOIN run r ON r.run_id = t.run_id JOIN cell c ON c.cell_id = r.cell_id',
+        iif(has_cell, 'JOIN cell c ON c.cell_id = t.cell_id', '')))
+FROM tables;
+END
 }
 
-# one SQUALL FOLDER SCENARIO: runs it and keeps what it says.
+# one SQUALL FOLDER SCENARIO: runs it and keeps what it says. KEEP names a copy of its results file.
 one()
 {
     name=$(basename "$3" .yaml)
@@ -54,8 +50,10 @@ one()
     (cd "$work" && "$1" check "$3" --format json) >"$work/check.json" 2>>"$work/text" || true
     (cd "$work" && "$1" replay "$3" --allow-processes --seed 1 --format json=replay.json) >/dev/null 2>&1 || true
     jq 'del(.outcomes[]? | .digest, .cells[].id)' "$work"/*.json >>"$work/text"
-    sed -E 's/digest [0-9a-f]{16}/digest -/; s/[0-9.]+ \(build [0-9a-f]+\)/(build -)/' "$work/text" >"$kept/text"
+    sed -E 's/digest [0-9a-f]{16}/digest -/; s/[0-9.]+ \(build [0-9a-f]+\)/(build -)/; s/[0-9.]+ s of CPU time/- s of CPU time/' \
+        "$work/text" >"$kept/text"
     if [ -f "$work/results/results.sqlite" ]; then
+        [ -z "${KEEP:-}" ] || cp "$work/results/results.sqlite" "$KEEP"
         rows "$work/results/results.sqlite" "$kept/rows"
         (cd "$work" && "$1" report results) >"$kept/report.log" 2>&1 || true
         mkdir -p "$kept/report"
