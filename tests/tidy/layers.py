@@ -79,6 +79,15 @@ LAYERS = {
 }
 for position, phase in enumerate(PHASES):
     LAYERS[phase] = ANALYSIS + [other for other in PHASES[:position + 1] if phase in DECIDING or other not in DECIDING]
+# Code that cannot change a stored run. The long tests keep their runs when it changes (tests/runner/covered.py).
+AFTER_RUNS = ('sim/cli/', 'sim/debug/', 'sim/import/', 'sim/search/', 'reports/', *PHASES,
+              *(f'sim/campaign/{name}.' for name in ('baseline_load', 'shard_merge', 'stored')))
+# These files in those directories can: they decide which controls a seed gets, and when a campaign has enough seeds.
+USED_BY_RUNS = ('analysis/doubt/speed_question.',
+                *(f'analysis/outcome/{name}.' for name in ('action_nouns', 'asked', 'status')),
+                *(f'analysis/figures/{name}' for name in ('compare', 'crossing', 'gate', 'tally_load', 'threshold_')))
+# A campaign calls these to show the runs that it has stored.
+EVALUATORS = {'downtime_brief', 'outcome_has_story', 'points_judge', 'report_write'}
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {
     'yaml.h': ['sim/input/', 'reports/html/canonical.c'],
@@ -256,6 +265,27 @@ def check_cycles(build, names):
         yield from check_calls(symbols)
 
 
+def can_change_run(name):
+    is_in_squall = name.startswith(('sim/', 'models/', 'analysis/', 'reports/'))
+    return is_in_squall and (name.startswith(USED_BY_RUNS) or not name.startswith(AFTER_RUNS))
+
+
+def check_run_calls(symbols):
+    """`symbols` has (source, symbol, is_defined). Code that can change a run must use no other code."""
+    owners = {symbol: source for source, symbol, is_defined in symbols if is_defined and not can_change_run(source)}
+    for source, symbol, is_defined in symbols:
+        if not is_defined and can_change_run(source) and symbol in owners and symbol not in EVALUATORS:
+            yield f'{source}: a run must not use {symbol} of {owners[symbol]}. Move it, or add to USED_BY_RUNS'
+
+
+def check_runs(build, names):
+    sources = {name[:-1] + 'o': name for name in names
+               if name.endswith('.c') and not name.startswith('tests/') and os.path.exists(f'{build}/{name[:-1]}o')}
+    table = subprocess.run(['nm', '-Ag', *sources], cwd=build, check=True, capture_output=True, text=True).stdout
+    return check_run_calls([(sources[path], symbol, kind != 'U')
+                            for path, kind, symbol in re.findall(r'^([^:]+):.* (\w) (\S+)$', table, re.M)])
+
+
 def check_checker():
     """Gives the checks above code that they must reject, and code that they must accept."""
     host, tcp = PROCESS + 'host/run.c', PROCESS + 'preload/net/socket.c'
@@ -290,6 +320,10 @@ def check_checker():
     cases += [
         ('a call from host/ to deploy/', check_calls([(log, 'f', True), (host, 'f', False)]), False),
         ('a call from deploy/ to host/', check_calls([(host, 'f', True), (log, 'f', False)]), True),
+        ('a call from a run to a claim', check_run_calls([('analysis/claims/a.c', 'f', True), (host, 'f', False)]),
+         False),
+        ('a call from a claim to a run', check_run_calls([('analysis/claims/a.c', 'f', False), (host, 'f', True)]),
+         True),
         ('a build without objects', check_cycles('missing', [host]), False),
         ('a cycle of parts', check_order({'a/': ['b/'], 'b/': ['a/']}), False),
         ('a register outside arch/', check_cpu(tcp, 'machine->gregs[REG_RAX] = 0;'), False),

@@ -178,6 +178,7 @@ def main():
         [found for name in names for found in check_program_options(name, texts[name])],
         'layer-checker': lambda: list(layers.check_checker()),
         'cycles': lambda: list(layers.check_cycles(build, names)),
+        'runs': lambda: list(layers.check_runs(build, names)),
         'sizes': lambda: [found for name in names for found in check_sizes(name, texts[name])],
         'writes': lambda: [found for name in names for found in check_writes(name, texts[name])],
         'symbols': lambda: list(check_symbols(build)),
