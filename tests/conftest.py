@@ -17,7 +17,7 @@ import pytest
 from xdist.scheduler import LoadScheduling
 
 from runner import item as items
-from runner import fingerprint, records, selection, skips, suites
+from runner import fingerprint, records, selection, skips, stores, suites
 
 RELEASE = 'build/release'
 LOG_LINES = 120  # of a failed item
@@ -28,12 +28,14 @@ CPU_COUNT = len(os.sched_getaffinity(0))
 def pytest_addoption(parser):
     add = parser.getgroup('squall').addoption
     add('--select', action='append', default=[], metavar='SELECTION',
-        help=f'{", ".join([*selection.SETS, *selection.AREAS])}, a name, a pattern, FILE or FILE:LINE; default: check')
+        help=f'{", ".join([*selection.SETS, *selection.CHANGE_SETS, *selection.AREAS])}, a name, a pattern, FILE or '
+             'FILE:LINE; default: check')
     add('--without', action='append', default=[], metavar='SELECTION', help='leave these items out')
     add('--list', action='store_true', help='print the name, tier and CPU seconds of each selected item')
     add('--failed', action='store_true', help='run only the items that failed when they last ran')
     add('--resume', action='store_true', help='keep each earlier pass whose programs and inputs are unchanged')
     add('--recorded', action='store_true', help='run nothing, and count the latest results of the selected items')
+    add('--forget', action='store_true', help='run nothing, and delete the results of the selected items')
     add('--shard', default='1/1', metavar='I/N', help='run only the Ith of N parts')
     add('--timeout', type=float, metavar='SECONDS',
         help='per item; default: 600 s plus 10 times its CPU time, and 12 hours in the tier soak')
@@ -96,14 +98,17 @@ class Plan:
         # The recorded time of the lints holds only with their stamps.
         is_open_ended = item.tier == 'soak' or item.name == 'tidy/lints'
         timeout_s = self.option.timeout or (12 * 3600 if is_open_ended else 600 + 10 * item.seconds)
+        store = stores.prepare(item.name, self.fingerprints.of_runs(item)) if item.keeps_runs else None
         with open(self.records.directory / 'lock', 'w') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX if item.is_alone else fcntl.LOCK_SH)
-            result = items.run(item, key, self.records.path(item.name, '.log'), timeout_s)
+            result = items.run(item, key, store, self.records.path(item.name, '.log'), timeout_s)
         unexpected = self.unexpected_skips(result)
         result.failures += [f'{item.source or item.name}: unexpected skip: {skip}' for skip in unexpected]
         result.skips = [skip for skip in result.skips if skip not in unexpected]
         if self.fingerprints.is_outdated(item):
             result.key = ''  # it is unknown which contents the item has read
+        if store:
+            stores.close(store, self.is_pass(result), is_outdated=not result.key)
         self.records.save(result)
         return result
 
@@ -218,6 +223,8 @@ class Summary:
         if self.config.option.collectonly or self.config.option.help:
             return
         for result in sorted(self.results, key=lambda result: result.name):
+            for note in result.notes:
+                print(f'note in {result.name}: {note}')
             for skip in result.skips[:SKIPS_SHOWN]:
                 print(f'skipped in {result.name}: {skip}')
             if len(result.skips) > SKIPS_SHOWN:
@@ -262,7 +269,11 @@ def pytest_configure_node(node):
 def pytest_cmdline_main(config):
     if config.option.list:
         for item in sorted(plan_of(config).items, key=lambda item: item.name):
-            print(f'{item.name}\t{item.tier}\t{item.seconds:g}')
+            print(f'{item.name}\t{item.tier}\t{selection.seconds_of(item):g}')
+        return 0
+    if config.option.forget:
+        for item in plan_of(config).items:
+            plan_of(config).records.path(item.name, '.json').unlink(missing_ok=True)
         return 0
     if config.option.recorded:
         plan, summary = plan_of(config), Summary(config)

@@ -3,15 +3,45 @@
 
 A script calls `check` or `skip` for each case, and exits with the result of `finish`."""
 import collections
+import contextlib
 import os
+import shutil
 import sys
+import tempfile
+from pathlib import Path
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 # A test that this script starts must not report to the same file.
 CASE_FILE = os.environ.pop('SQUALL_TEST_CASES', '')
 # A place for results files, whose fsync calls take no time there. It may forbid execution.
 MEMORY = '/dev/shm' if os.access('/dev/shm', os.W_OK) else None
+# Only a long simulation has a store (tests/runner/stores.py).
+STORE = os.environ.pop('SQUALL_TEST_STORE', '')
+HAS_PASSED_WITH_STORE = bool(STORE) and os.path.exists(f'{STORE}/passed')
+PART = os.environ.pop('SQUALL_TEST_PART', '1/1')
 counts = collections.Counter()
+
+
+@contextlib.contextmanager
+def workspace(kept=None, parent=None):
+    """Yields the directory for a test's runs: `kept`, or else the store, or else a temporary one in `parent`."""
+    with tempfile.TemporaryDirectory(dir=parent) as temporary:
+        directory = Path(kept or STORE or temporary).resolve()
+        directory.mkdir(parents=True, exist_ok=True)
+        yield directory
+
+
+def clear(directory):
+    """Makes an empty directory for one case. In a store, it keeps the runs that are there."""
+    if not STORE:
+        shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir(parents=True, exist_ok=True)
+
+
+def part_of(cases):
+    """Returns the cases that this release runs (tests/runner/turns.py)."""
+    index, count = map(int, PART.split('/'))
+    return cases[len(cases) * (index - 1) // count:len(cases) * index // count]
 
 
 def record(result, place, text):
@@ -56,6 +86,12 @@ def skip(text, reason):
     """CI accepts only the reasons in tests/runner/skips.py."""
     record('skip', caller(), f'{text}: {reason}')
     print(f'{text}: skipped: {reason}', flush=True)
+
+
+def note(text):
+    """The runner prints a note, but counts it as no case."""
+    record('note', caller(), text)
+    print(f'note: {text}', flush=True)
 
 
 def finish():

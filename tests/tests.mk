@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Builds and runs the tests. The Makefile includes this file.
-.PHONY: builds smoke quick check check-sample check-extra check-all release-check check-fresh check-arm64 check-arm64-programs \
-  check-guests check-reworded snapshots build-debug build-clang build-plain matrix-programs unit tidy golden bugs planted matrix \
+.PHONY: builds smoke quick check check-change check-sample check-extra check-all release-check check-fresh check-arm64 check-arm64-programs \
+  check-guests check-reworded snapshots build-debug build-clang build-plain build-parent matrix-programs unit tidy golden bugs planted matrix \
   calibrate record-disk record-docker record-controllers replay fuzz soak
 
 UNIT_SOURCES := $(sort $(wildcard tests/unit/*.c))
@@ -45,6 +45,11 @@ $(SQUALL)-recorded: $(OUT)/tests/calibration/recorded.o $(MAIN) $(LIBRARY)
 $(SQUALL)-bounded: $(OUT)/tests/keys/bounded.o $(MAIN) $(LIBRARY)
 	$(if $(Q),@echo "  LD $@")
 	$(Q)$(CC) $(MODE_$(MODE)) -rdynamic -o $@ $^ -Wl,--wrap=episode_runner_run $(LDFLAGS) $(LIBS)
+
+# A squall that takes the stored runs of other builds as its own.
+$(SQUALL)-kept: $(OUT)/tests/runner/same_build.o $(MAIN) $(LIBRARY)
+	$(if $(Q),@echo "  LD $@")
+	$(Q)$(CC) $(MODE_$(MODE)) -rdynamic -o $@ $^ -Wl,--wrap=build_version $(LDFLAGS) $(LIBS)
 
 # The models once more, as plug-ins that bugs can be planted in (tests/bugs).
 PLANTED_NAMES := sqlite-single primary-backup quorum branch content crdt presence living tree facts mvcc $(if $(HAVE_RAFT),raft raft-sqlite)
@@ -113,6 +118,9 @@ build-clang:
 build-plain:
 	$(Q)$(MAKE) --no-print-directory MODE=plain all
 
+build-parent: all
+	+$(Q)tests/change/parent.sh $(OUT)
+
 # The three builds. The packages and servers of the tests are installed meanwhile.
 builds: deps
 	$(Q).ci/deps.sh $(PACKAGES_COMPILERS)
@@ -127,6 +135,9 @@ quick: ## unit tests, golden digests, layers and sizes; installs nothing
 check: deps-check ## install what is missing, build, and run the short tests
 	$(RUN_TESTS) check
 
+check-change: deps-check $(if $(PROCESS_OMITTED),,servers) ## check, fresh draws, related long tests, and a comparison with the parent commit (BASE=COMMIT for another)
+	$(RUN_TESTS) change
+
 check-sample: deps-extra ## the fixed sample of long tests that CI adds to smoke and check
 	$(RUN_TESTS) sample
 
@@ -137,7 +148,7 @@ check-all: deps-extra ## check, plus long tests, real servers, other compilers, 
 	$(RUN_TESTS) all
 
 # It takes hours, so it always keeps the passes of an interrupted run.
-release-check: deps-extra $(if $(PROCESS_OMITTED),,servers-all) ## every test that a release needs (SHARD=I/N for one part); needs root
+release-check: deps-extra $(if $(PROCESS_OMITTED),,servers-all) ## every test that a release needs (SHARD=1/4 to 4/4 for one part); needs root
 	$(Q).ci/deps.sh debootstrap
 	$(RUN_TESTS) release --resume --strict-skips --shard=$(or $(SHARD),1/1)
 
@@ -148,7 +159,7 @@ snapshots: deps-check $(if $(PROCESS_OMITTED),,servers) ## regenerate the tests'
 	$(Q)$(MAKE) --no-print-directory docs
 	$(Q)SQUALL_UPDATE_SNAPSHOTS=1 tests/run $(RUN) $(or $(T),unit cli docs import)
 
-check-fresh: ## make demo and make check on the last commit in a minimal Debian root (RELEASE=12 or 13); needs root
+check-fresh: ## make demo, make check and make deb on the last commit in a minimal Debian root (RELEASE=12 or 13); needs root
 	$(Q).ci/deps.sh debootstrap
 	$(Q)tests/platform/fresh_root.sh $(RELEASE)
 

@@ -125,9 +125,23 @@ void bench_availability(const struct bench *bench)
     price(3, 2, SPEC_ESTIMATOR_CRUDE);
 }
 
+/* Called once for each case. With SQUALL_TEST_PART=I/N, only every Nth case runs. */
+static bool is_in_other_part(void)
+{
+    static unsigned number;
+    unsigned index = 1;
+    unsigned count = 1;
+    const char *part = getenv("SQUALL_TEST_PART");
+    return part != NULL && sscanf(part, "%u/%u", &index, &count) == 2 &&
+           number++ % count != index - 1;
+}
+
 /* `merged` replications for each interval. */
 static bool cover(const struct question *question, enum spec_estimator estimator, uint32_t merged)
 {
+    if (is_in_other_part()) {
+        return true;
+    }
     struct spec_service service;
     const struct spec_fleet fleet = fleet_of(question, &service, estimator);
     const double truth = truth_of(&fleet);
@@ -160,6 +174,9 @@ static bool cover(const struct question *question, enum spec_estimator estimator
  * printed, and, to show why they are, without widening. */
 static bool cover_sequential(const struct question *question, enum spec_estimator estimator)
 {
+    if (is_in_other_part()) {
+        return true;
+    }
     struct spec_service service;
     const struct spec_fleet fleet = fleet_of(question, &service, estimator);
     const double truth = truth_of(&fleet);

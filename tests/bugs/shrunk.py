@@ -144,6 +144,7 @@ def is_chosen(name, patterns):
 def main():
     patterns = sys.argv[2:] or ['*']
     chosen = [(bug, [budget for budget in BUDGETS if is_chosen(f'{bug.name}/{budget}', patterns)]) for bug in bugs()]
+    chosen = report.part_of([(bug, budgets) for bug, budgets in chosen if budgets])
     with tempfile.TemporaryDirectory() as directory:
         os.chdir(directory)
         subprocess.run([SQUALL, 'new', 'storage-server'], check=True, capture_output=True)
@@ -151,7 +152,7 @@ def main():
             subprocess.run([os.environ.get('CC', 'cc'), '-O1', '-iquote', ROOT, '-o', engine,
                             *(ROOT / f'tests/bench/storage/{name}.c' for name in ('server', engine))], check=True)
         for bug, budgets in chosen:
-            for is_ok, text in test(bug, budgets) if budgets else []:
+            for is_ok, text in test(bug, budgets):
                 report.check(is_ok, text)
     return report.finish()
 

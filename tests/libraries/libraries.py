@@ -12,7 +12,6 @@ import os
 import re
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 import yaml
@@ -54,7 +53,7 @@ def parse_arguments():
         parser.error(f'unknown programs: {" ".join(sorted(unknown))}. Choose from: {" ".join(programs)}')
     if options.reuse and not options.work:
         parser.error('--reuse needs --work')
-    return options, [programs[name] for name in options.names or programs]
+    return options, [programs[name] for name in options.names or report.part_of(list(programs))]
 
 
 def available_projects(programs, work):
@@ -103,7 +102,8 @@ def simulate(options, program, project, form, recovers):
     if options.as_native:
         settings += ['outages.partition=[]', 'outages.restart=[]', 'outages.reset=false',
                      f'outages.maxDuration={native.OUTAGE_S}s']
-    result, cpu_s = call_squall(options, project, 'run', 'scenario.yaml', '--restart', '--format=json', '--jobs=1',
+    report.clear(project / form)
+    result, cpu_s = call_squall(options, project, 'run', 'scenario.yaml', f'--out={form}', '--format=json', '--jobs=1',
                                 f'--seeds=1..{options.seeds}', *(f'--set={setting}' for setting in settings))
     (project / f'{form}.json').write_text(result.stdout)
     if result.returncode not in (PASS, FAIL, UNKNOWN):
@@ -167,8 +167,8 @@ def main():
     options, programs = parse_arguments()
     os.umask(0o022)  # some servers read their images as `nobody`
     images.CACHE.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=images.CACHE) as scratch:
-        projects = available_projects(programs, Path(options.work or scratch).resolve())
+    with report.workspace(options.work, images.CACHE) as work:
+        projects = available_projects(programs, work)
         (record_truths if options.native else check_verdicts)(options, projects)
     return report.finish()
 

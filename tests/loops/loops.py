@@ -8,7 +8,6 @@ import argparse
 import json
 import os
 import sys
-import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -49,8 +48,7 @@ def main():
     parser.add_argument('--keep', type=Path, metavar='DIR', help='keep the outputs in DIR')
     options = parser.parse_args()
     print('system', 'last_seed', 'failures', 'cpu_s', sep='\t')
-    with tempfile.TemporaryDirectory(dir=report.MEMORY) as scratch:
-        work = Path(options.keep or scratch).resolve()
+    with report.workspace(options.keep, report.MEMORY) as work:
         for name in options.names or REQUIREMENTS:
             if missing := [program for program in REQUIREMENTS[name] if not replicas.is_installed(program)]:
                 report.skip(f'{name} was not run', f'{missing[0]} is not installed')

@@ -14,6 +14,8 @@ if [ $# -eq 2 ]; then
     guests=("${guests[0]}") subjects=(machine kernel) probed_kinds=2
 elif [ "$3" = all ]; then
     subjects=(machine kernel musl redis etcd node dotnet postgres zookeeper)
+    # A release takes one kernel (tests/runner/turns.py).
+    [ -z "${SQUALL_TEST_PART:-}" ] || guests=("${guests[${SQUALL_TEST_PART%/*} % ${#guests[@]}]}")
 fi
 if [ "$(uname -m)" != x86_64 ] || ! has_programs || ! command -v qemu-system-x86_64 >/dev/null; then
     skip guests 'the host cannot boot x86-64 guests with its programs'

@@ -17,7 +17,6 @@ import os
 import shutil
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 import yaml
@@ -94,9 +93,9 @@ def available_forms(forms):
 
 def simulate(squall, scenario, out, *flags):
     """Returns the completed process and its CPU seconds."""
-    out.mkdir(parents=True, exist_ok=True)
+    report.clear(out)
     before = os.times()
-    result = subprocess.run([squall, 'run', scenario, '--allow-processes', '--restart', '--jobs=1', '--recheck=0%',
+    result = subprocess.run([squall, 'run', scenario, '--allow-processes', '--jobs=1', '--recheck=0%',
                              f'--out={out}', f'--format=json={out}/outcome.json', *flags],
                             env=os.environ | {'PATH': PATH}, capture_output=True, text=True)
     after = os.times()
@@ -134,8 +133,7 @@ def check_form(squall, form, scenario, labels, out):
 def main():
     options, forms = parse_arguments()
     print('form', 'truth', 'verdict', 'failed_checks', 'cpu_s', sep='\t')
-    with tempfile.TemporaryDirectory(dir=report.MEMORY) as scratch:
-        out = Path(options.keep or scratch).resolve()
+    with report.workspace(options.keep, report.MEMORY) as out:
         for form in available_forms(forms):
             scenario = options.forms / f'{form}.yaml'
             labels = yaml.safe_load(scenario.read_text())['labels']

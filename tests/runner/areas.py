@@ -8,7 +8,6 @@ For example, tests/cli/kernel/tcp.sh is in `kernel`. scenarios/servers/etcd.yaml
 both list its directory."""
 from pathlib import PurePath
 
-# CONTRIBUTING.md names the source directories that each area tests.
 DIRECTORIES = {
     'verdicts': ('tests/cli/verdicts', 'tests/verdicts', 'tests/bugs', 'tests/matrix', 'tests/libraries',
                  'tests/replicas', 'tests/settings', 'tests/loops', 'tests/native',
@@ -21,7 +20,7 @@ DIRECTORIES = {
     'readers': ('tests/cli/readers', 'tests/keys', 'tests/fuzz', 'tests/image', 'tests/import', 'tests/compose',
                 'tests/kubernetes', 'tests/docker', 'tests/controllers'),
     'commands': ('tests/cli/commands', 'tests/docs', 'tests/wording'),
-    'tooling': ('tests/runner', 'tests/tidy', 'tests/platform'),
+    'tooling': ('tests/runner', 'tests/tidy', 'tests/platform', 'tests/change'),
 }
 
 

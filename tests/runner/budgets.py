@@ -13,12 +13,18 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 import report  # noqa: E402
-from runner import fingerprint, inputs, selection, suites  # noqa: E402
+from runner import fingerprint, inputs, releases, selection, suites, turns  # noqa: E402
 from runner.item import Item  # noqa: E402
 from runner.records import Records  # noqa: E402
 
 CI_OVERHEAD_S = 450  # the builds with warm caches, and idle cores
 BUDGETS_S = {'check': 600, 'ci': 2400 - CI_OVERHEAD_S}
+RELATED_S_MIN = 150  # of `change`
+RELEASE_S = 19000
+PARTS, PART_S = 4, 5400  # an hour on two cores that are a quarter idle
+LONG_S = 100  # such an item of a release needs a row in long.txt
+# These test the text that squall prints, so any change of squall runs them again.
+ABOUT_TEXT = ('cli/', 'docs/', 'verdicts/sample')
 # CI needs a long test of each of these.
 SAMPLED = (*selection.AREAS, 'server', 'docker', 'controllers', 'sanitized/cli/pods', 'scenario/released')
 BEFORE_RELEASE = ('soak-too-long', 'soak/breaks', 'soak/fresh/13', 'soak/reworded', 'soak/judged-linear', 'soak/theory')
@@ -54,6 +60,23 @@ def check_records(items: list[Item], records: Records) -> int:
     return report.finish()
 
 
+def check_release(number: int) -> None:
+    """The reworded tests count with their longest time."""
+    items = suites.items('build/release', releases.Release(number, None))
+    release = selection.select(items, ['release'])
+    total_s = sum(map(selection.seconds_of, release))
+    part_s = max(sum(map(selection.seconds_of, selection.shard(release, 1 + i, PARTS))) for i in range(PARTS))
+    report.measured(total_s <= RELEASE_S and part_s <= PART_S, f'release {number}: {total_s:.0f} of {RELEASE_S} CPU '
+                    f'seconds, and {part_s:.0f} of {PART_S} in its longest part')
+    whole = {item.repeats: item.name for item in items if turns.plan_of(item.name) == 'part'}
+    long = [item for item in release if item.seconds >= LONG_S]
+    report.check_each(['long.txt'], [f'{item.name} needs a row in tests/runner/long.txt' for item in long
+                                     if not turns.plan_of(whole.get(item.name, item.name))])
+    report.check_each(['keys'], [f'{item.name} would run again after any change. Give it `covers` or `keeps_runs`'
+                                 for item in long if item.targets and not item.covers and not item.keeps_runs
+                                 and not item.name.startswith(ABOUT_TEXT)])
+
+
 def main():
     items = suites.items('build/release')
     if sys.argv[1:]:
@@ -69,11 +92,12 @@ def main():
         total_s = total_of(tier)
         print(f'{tier}: {total_s:.0f} of {budget_s} CPU seconds')
         report.check(total_s <= budget_s, f'{tier} takes {total_s:.0f} CPU seconds. Move items to a later tier')
-    release = selection.select(items, ['release'])
-    untimed = sum(item.tier == 'soak' and not item.seconds for item in release)
-    print(f'release: {sum(item.seconds for item in release):.0f} CPU seconds, and {untimed} soak items without a time')
+    related_s = selection.CHANGE_S - total_of('check', 'change/')
+    report.measured(related_s >= RELATED_S_MIN, f'change: {related_s:.0f} CPU seconds are left for related tests')
+    for turn in range(turns.COUNT):
+        check_release(releases.current().number + turn)
     print(', '.join(f'{word}: {total_of(word):.0f}' for word in ('quick', 'smoke', 'sample', 'extra', 'all')))
-    covered = names('release') | set(suites.FULL_FORMS) | {item.name for item in items if item.is_deferred}
+    covered = names('release') | {item.name for item in items if item.is_deferred or turns.plan_of(item.name) == 'part'}
     report.check(names('check') < names('ci') < names('all') < covered, 'a tier lacks items of the one before')
     report.check(names('smoke', 'check', 'sample') == names('ci'), 'the phases of .ci/run do not add up to ci')
     report.check(names(*BEFORE_RELEASE) < covered, 'release lacks long tests')

@@ -5,7 +5,10 @@ Each pass is recorded with a fingerprint: a hash of the test's command, the file
 programs that it may run (programs.py), and the host's settings. The test is skipped while that hash stays the same.
 
 For example, the test cli/run runs again after an edit of its expected output, or after a build that changes squall's
-code. It is still skipped after `touch`, or after a build that changes only the embedded commit ID."""
+code. It is still skipped after `touch`, or after a build that changes only the embedded commit ID.
+
+A long test may depend on only a part of squall (covered.py). That also holds for the key of a store (stores.py)."""
+import dataclasses
 import functools
 import hashlib
 import json
@@ -13,11 +16,12 @@ import os
 import platform
 import re
 import stat
+import subprocess
 import time
 from collections.abc import Iterable
 from pathlib import Path
 
-from runner import inputs, programs
+from runner import covered, inputs, programs
 from runner.item import NETWORK_VARIABLES, ROOT, Item, environment
 
 # These decide what counts as a pass.
@@ -58,8 +62,8 @@ class Contents:
             return stamp, self.known[path][1]
         is_settled = stamp[-1] < time.time_ns() - CLOCK_TICK_NS
         try:
-            data = (ROOT / path).read_bytes()
-        except OSError:
+            data = covered.without_debug_information(path) if is_built else (ROOT / path).read_bytes()
+        except (OSError, subprocess.CalledProcessError):
             return stamp, f'unreadable {stamp}'
         digest = hashlib.sha256(programs.without_commit(data) if is_built else data).hexdigest()
         digest += ' executable' * os.access(ROOT / path, os.X_OK)
@@ -94,6 +98,7 @@ class Fingerprints:
         self.commands = programs.in_path()
         self.commands_in = functools.cache(self.find_commands_in)
         self.files = functools.lru_cache(1)(self.find_files)
+        self.covered = functools.cache(lambda covers: covered.files_of(covers, self.tree.files, build))
         self.package_stamp = stamp_of(str(programs.PACKAGE_DATABASE))
         self.packages = programs.packages()
         variables = {name: value for name, value in environment().items() if not re.fullmatch(NETWORK_VARIABLES, name)}
@@ -113,19 +118,29 @@ class Fingerprints:
         return {self.commands[word] for word in self.commands.keys() & re.findall(r'[\w.+-]+', self.tree.code(path))}
 
     def find_files(self, item: Item) -> frozenset[str]:
-        sources = self.tree.inputs(item)
+        sources = self.tree.inputs(item) | self.covered(item.covers).sources
         return sources.union(RUNNER, *map(self.commands_in, sources))
+
+    def built(self, item: Item) -> set[str]:
+        """A plugin contains none of squall's objects, so it counts in any case."""
+        built = programs.built(item, self.build)
+        plugins = {path for path in built if path.endswith('.so')}
+        return plugins | self.covered(item.covers).objects if item.covers else built
 
     def of(self, item: Item) -> str:
         files = self.files(item)
         fingerprint = hash_of(item.command, item.cases(), self.host, self.contents.hash(files),
-                              self.contents.hash(programs.built(item, self.build), is_built=True),
+                              self.contents.hash(self.built(item), is_built=True),
                               self.servers if item.targets else '', self.repository if files >= self.tree.files else '')
         self.contents.save()
         return fingerprint
 
+    def of_runs(self, item: Item) -> str:
+        """Returns the key of the item's store."""
+        return self.of(dataclasses.replace(item, covers=(covered.RUNS,)))
+
     def is_outdated(self, item: Item) -> bool:
         """Has a program or input of the item been written since that moment, even if the edit was undone?"""
         has_installed = stamp_of(str(programs.PACKAGE_DATABASE)) != self.package_stamp
-        return (self.contents.was_written(self.files(item) | programs.built(item, self.build))
+        return (self.contents.was_written(self.files(item) | self.built(item))
                 or (has_installed and programs.packages() != self.packages))

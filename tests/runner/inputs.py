@@ -116,6 +116,9 @@ class Tree:
                 named |= self.meanings(word, list(ancestors(path)) if '../' in word else bases)
         if path.endswith('.sh'):
             named |= self.below.keys() & ' '.join(FILE_COMMAND.findall(self.code(path))).split()
+        if path.endswith('.py'):
+            # A Python script mentions topics, but runs none.
+            return {name for name in named if not (name.startswith('tests/cli/') and name in self.tests)}
         if path.endswith(SCENARIO_SUFFIXES):
             # A scenario mentions pages and topics only in its description.
             return {name for name in named if not name.startswith('docs') and not self.counts_only_by_name(name)}
@@ -150,6 +153,10 @@ class Tree:
         starts = {word for word in (item.source, *item.command, *item.reads)
                   if word and (word in self.files or word in self.below)}
         found = frozenset().union(*map(self.closure, starts))
-        # squall finds the shipped scenarios by their names, so any test of its commands may read them.
-        tests_commands = item.targets and not any(word.endswith(SCENARIO_SUFFIXES) for word in starts)
+        # An item that builds or copies the whole tree lists the part that it tests in `covers`.
+        if item.covers and found == self.files:
+            return self.files & starts
+        # squall finds the shipped scenarios by their names, so any short test of its commands may read them.
+        is_long = item.covers or item.keeps_runs
+        tests_commands = item.targets and not is_long and not any(word.endswith(SCENARIO_SUFFIXES) for word in starts)
         return found | self.closure('scenarios') if tests_commands else found

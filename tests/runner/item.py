@@ -44,6 +44,8 @@ class Item:
     repeats: str = ''  # it is that item with more or fewer seeds, so `release` omits it
     reads_records: bool = False  # it judges the results of other items, so no pass is kept
     reads: tuple = ()  # inputs that inputs.py cannot find, because no script names them
+    keeps_runs: bool = False  # it has a store (stores.py)
+    covers: tuple = ()  # of squall's code, only these paths can discard its pass; () means all (covered.py)
     line: int = 0  # only the case at this line of the source counts
 
     def home(self) -> str:
@@ -68,6 +70,7 @@ class Result:
     passed: int = 0
     failures: list = field(default_factory=list)  # "FILE:LINE: text"
     skips: list = field(default_factory=list)  # "text: reason"
+    notes: list = field(default_factory=list)
     cpu_s: float = 0
     wall_s: float = 0
     is_resumed: bool = False
@@ -151,10 +154,10 @@ def cases_at(cases, first, last):
     return [case for case, line in zip(cases, lines) if line == wanted]
 
 
-def run_cases(item, key, command, log, timeout_s):
+def run_cases(item, store, command, log, timeout_s):
     """Returns the result, place and text of each case. A command that did not end properly adds a failed case."""
     with tempfile.NamedTemporaryFile('r', prefix='cases.', encoding='utf-8', errors='replace', newline='\n') as file:
-        variables = {'SQUALL_TEST_CASES': file.name, 'SQUALL_TEST_FINGERPRINT': key}
+        variables = {'SQUALL_TEST_CASES': file.name, 'SQUALL_TEST_STORE': str(store or '')}
         if item.line:
             first, last = statement_lines(item.source, item.line)
             variables['SQUALL_TEST_LAST_LINE'] = str(last)
@@ -183,16 +186,18 @@ def children_cpu_s():
     return usage.ru_utime + usage.ru_stime
 
 
-def run(item, key, log, timeout_s):
+def run(item, key, store, log, timeout_s):
     cpu_s, wall_s = children_cpu_s(), time.monotonic()
     command, skips = item.resolve()
     result = Result(item.name, key, skips=skips)
     log.write_text('')
-    for outcome, place, text in run_cases(item, key, command, log, timeout_s) if command else []:
+    for outcome, place, text in run_cases(item, store, command, log, timeout_s) if command else []:
         if outcome == 'pass':
             result.passed += 1
         elif outcome == 'skip':
             result.skips.append(text)
+        elif outcome == 'note':
+            result.notes.append(text)
         else:
             result.failures.append(f'{place}: {text}')
     result.cpu_s, result.wall_s = children_cpu_s() - cpu_s, time.monotonic() - wall_s

@@ -6,7 +6,7 @@
    that call `finish`, C files with unit tests, and scenarios (see KINDS).
 2. Every entry in the runner's list of tests (suites.py) must be in that suite, unless it only repeats one of the
    suite's entries with more or fewer seeds. An entry that takes turns with others counts in every release, and
-   suites_test.py checks that its turn comes.
+   suites_test.py checks that its turn comes. The entries that only `make check-change` runs count too.
 3. Every entry must be in an area, which is a group of tests for one part of squall (areas.py).
 
 For example, a new script tests/cli/foo.sh that ends with `finish` fails this check, because the runner does not look
@@ -46,7 +46,8 @@ def test_files() -> Iterator[str]:
 
 def problems(items: list[Item], files: list[str]) -> Iterator[str]:
     """Each text begins with its item or file."""
-    release = selection.select(items, ['release']) + [item for item in items if item.is_deferred]
+    release = selection.select(items, ['release'])
+    release += [item for item in items if item.is_deferred or item.tier == 'change']
     names = {item.name for item in release}
     run = {word for item in release for word in (item.source, *item.command)}
     for item in items:

@@ -41,6 +41,7 @@ def built(item: Item, build: str) -> set[str]:
         'build-debug': lambda: main('build/debug'),
         'build-clang': lambda: main('build/clang/release'),
         'build-plain': lambda: main('build/plain'),
+        'build-parent': lambda: main('build/parent/build/release'),
     }
     found = {word for word in item.command if word.startswith(('build/', f'{build}/'))}
     for target in item.targets:

@@ -54,6 +54,30 @@ CHANGES = {
     'scenarios/c/other.yaml': 'first second', 'scenarios/b/base.yaml': ALL, 'build/release/squall-load': ALL,
     'build/servers/bin/etcd': ALL, 'build/servers/root/lib/module.so': ALL,
 }
+STORE_SUITES = '''from runner.item import Item
+def items(build):
+    return [Item('long', ('bash', 'tests/scenarios/long.sh'), seconds=2, keeps_runs=True),
+            Item('statistical', ('bash', 'tests/theory/test.sh'), seconds=1, covers=('analysis/statistics/',))]
+'''
+SOURCES = {
+    'analysis/answer/headline.c': 'const char *headline = "recovered";\n',
+    'analysis/recovery/rule.c': '#include "sim/spec/verdict.h"\nint limit = LIMIT; /* seconds */\n',
+    'analysis/statistics/interval.c': 'int percent = 95;\n',
+}
+STORE_FILES = {
+    'sim/spec/verdict.h': '#define LIMIT 75\n',
+    'tests/scenarios/long.sh': '. tests/lib.sh\necho evaluated >>build/runs\n'
+                               '[ -e "$SQUALL_TEST_STORE/passed" ] || echo simulated >>build/runs\ngood\nfinish\n',
+    'tests/theory/test.sh': '. tests/lib.sh\necho statistical >>build/runs\ngood\nfinish\n',
+}
+# A file, a replacement in it, and what must happen again.
+STORE_CHANGES = {
+    'analysis/answer/headline.c': ('recovered', 'came back', 'evaluated'),
+    'analysis/recovery/rule.c': ('/* seconds */', '\n\n/* in seconds */', 'evaluated'),
+    'sim/spec/verdict.h': ('75', '76', 'evaluated simulated'),
+    'analysis/statistics/interval.c': ('95', '99', 'evaluated simulated statistical'),
+    'tests/scenarios/long.sh': ('good', 'good # edited', 'evaluated simulated'),
+}
 # Items of the real tree: a file that each reads indirectly, and one that it does not read.
 REAL_INPUTS = (
     ('cli/usage', 'tests/cli/snapshots/usage.txt', 'tests/cli/commands/run.sh'),
@@ -66,6 +90,8 @@ REAL_INPUTS = (
     ('verdicts/sample', 'sim/include/squall.h', 'README.md'),
     ('keys', 'tests/keys/cases.yaml', 'README.md'),
 )
+WORDED_FILES = ('analysis/answer/answer.c', 'reports/junit.c', 'tests/cli/snapshots/usage.txt', 'README.md',
+                'CHANGELOG.md')
 RELEASE_CHECK = ('make', 'release-check', 'RUN=-n0')
 
 
@@ -88,11 +114,12 @@ def commit_and_build(status):
         -o build/release/squall sim/main.c''', shell=True, check=True)
 
 
-def reruns(wanted, after):
+def reruns(wanted, after, count=3):
     Path('build/runs').write_text('')
     done = subprocess.run(RELEASE_CHECK, capture_output=True, text=True)
     ran = Path('build/runs').read_text().split()
-    report.check(ran == wanted.split() and done.returncode == 0 and done.stdout.endswith('3 passed, 0 failed\n'),
+    has_passed = done.returncode == 0 and done.stdout.endswith(f'{count} passed, 0 failed\n')
+    report.check(ran == wanted.split() and has_passed,
                  f'after {after}, {ran} ran instead of [{wanted}]\n{done.stdout}{done.stderr}')
 
 
@@ -132,6 +159,29 @@ def test_edit_during_run():
     reruns('second', 'an edit that was undone during the test')
 
 
+def test_stores():
+    """`long` simulates only if its store lacks the runs. `statistical` covers one directory of squall."""
+    def compile_all():
+        for name in SOURCES:
+            Path(f'build/release/{name}').parent.mkdir(parents=True, exist_ok=True)
+            subprocess.run(['cc', '-g', '-I.', '-c', name, '-o', f'build/release/{name[:-1]}o'], check=True)
+        append('build/release/squall')
+
+    for file_and_text in {**SOURCES, **STORE_FILES}.items():
+        append(*file_and_text)
+    suite = Path('tests/runner/suites.py')
+    suite.write_text(STORE_SUITES)
+    compile_all()
+    reruns('evaluated simulated statistical', 'the first build', count=2)
+    for path, (old, new, wanted) in STORE_CHANGES.items():
+        Path(path).write_text(Path(path).read_text().replace(old, new))
+        compile_all()
+        reruns(wanted, f'a change of {path}', count=2)
+    suite.write_text(SUITES)
+    for path in STORE_FILES:
+        os.remove(path)
+
+
 def test_membership():
     def blamed():
         done = subprocess.run(['tests/runner/membership.py'], capture_output=True, text=True)
@@ -155,12 +205,16 @@ def test_real_inputs():
     for name, read, unread in REAL_INPUTS:
         report.check(read in tree.inputs(items[name]), f'{name} lacks the input {read}')
         report.check(unread in tree.files - tree.inputs(items[name]), f'{name} has the input {unread}')
+    # A reworded message changes such files, so no long simulation or check of a platform may depend on them.
+    for item in (item for item in items.values() if item.keeps_runs or item.covers):
+        report.check(tree.inputs(item).isdisjoint(WORDED_FILES), f'{item.name} depends on the wording')
 
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     os.environ['DPKG_ADMINDIR'] = f'{work}/build'
     shutil.copytree(ROOT / 'tests/runner', 'tests/runner', ignore=shutil.ignore_patterns('*test*', 'suites*', 'budg*'))
+    shutil.copytree(ROOT / 'tests/tidy', 'tests/tidy', ignore=shutil.ignore_patterns('tidy*', '*.sh'))
     for copied in ('run', 'conftest.py', 'pytest.ini', 'lib.sh', 'report.py', 'tests.mk'):
         shutil.copy(ROOT / 'tests' / copied, 'tests')
     for file_and_text in FILES.items():
@@ -168,6 +222,6 @@ with tempfile.TemporaryDirectory() as work:
     os.chmod('.ci/deps.sh', 0o755)
     install()
     commit_and_build(0)
-    for test in (test_interruption, test_changes, test_edit_during_run, test_membership, test_real_inputs):
+    for test in (test_interruption, test_changes, test_edit_during_run, test_stores, test_membership, test_real_inputs):
         test()
 sys.exit(report.finish())

@@ -5,7 +5,7 @@ import dataclasses
 import fnmatch
 import os
 
-from runner import areas
+from runner import areas, change
 from runner.item import ROOT
 
 SETS = {
@@ -15,11 +15,12 @@ SETS = {
     'sample': lambda item: item.tier == 'sample',
     'ci': lambda item: item.is_smoke or item.tier in ('quick', 'check', 'sample'),
     'extra': lambda item: item.tier in ('sample', 'extra'),
-    'all': lambda item: item.tier != 'soak',
+    'all': lambda item: item.tier not in ('soak', 'change'),
     'soak-too-long': lambda item: item.is_too_long,
     'reworded': lambda item: item.is_reworded,
-    'release': lambda item: not item.repeats and not item.is_deferred,
+    'release': lambda item: item.tier != 'change' and not item.repeats and not item.is_deferred,
 }
+CHANGE_S = 1200  # the budget of `change`. The related tests get what the others leave.
 AREAS = [f'area/{area}' for area in areas.DIRECTORIES]
 SECONDS_UNLISTED = 0.45  # the mean of the items that are too short to be listed in times.txt
 SECONDS_UNLISTED_SOAK = 100  # a guess for a soak item that was never timed, which only orders items and fills shards
@@ -45,18 +46,51 @@ def by_place(items, word):
     return found
 
 
+def within(ranked, budget_s):
+    """Returns each item in turn that still fits into the budget."""
+    chosen = []
+    for item in ranked:
+        if seconds_of(item) <= budget_s:
+            budget_s -= seconds_of(item)
+            chosen.append(item)
+    return chosen
+
+
+def related_tests(items):
+    """Returns the long tests that are related to the change, the best for their time first."""
+    def has_fixed_cost(item):
+        """The lints and the other builds take minutes with empty caches."""
+        return not item.is_smoke and not any(target.startswith('build-') for target in item.targets)
+
+    weights = change.related(item for item in items if item.tier in ('sample', 'extra') and has_fixed_cost(item)
+                             and not item.reads_records)
+    return sorted((item for item in items if item.name in weights),
+                  key=lambda item: (-weights[item.name] / seconds_of(item), item.name))
+
+
+def change_tests(items):
+    fixed = [item for item in items if SETS['check'](item) or item.tier == 'change']
+    return fixed + within(related_tests(items), CHANGE_S - sum(map(seconds_of, fixed)))
+
+
+CHANGE_SETS = {'change': change_tests, 'related': related_tests}
+
+
 def select(items, words):
     """Raises LookupError for a word that selects nothing."""
     chosen = {}
     for word in words:
         if word in SETS:
             found = [item for item in items if SETS[word](item)]
+        elif word in CHANGE_SETS:
+            found = CHANGE_SETS[word](items)
         elif word in AREAS:
             area = word.removeprefix('area/')
-            found = [item for item in items if item.tier != 'soak' and area in areas.of_file(item.home())]
+            found = [item for item in items if SETS['all'](item) and area in areas.of_file(item.home())]
         else:
             # A pattern such as `*raft*` must not start campaigns that take hours.
-            candidates = [item for item in items if item.tier != 'soak' or word.startswith(('soak', 'rotation'))]
+            is_explicit = word.startswith(('soak', 'rotation', 'change'))
+            candidates = [item for item in items if is_explicit or SETS['all'](item)]
             found = by_name(candidates, word.rstrip('/')) or by_place(candidates, word)
         if not found:
             raise LookupError(f"'{word}' selects no test. `tests/run all --list` prints the names")

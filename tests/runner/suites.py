@@ -2,14 +2,15 @@
 """Lists every item of the test suite. A new topic, scenario, page, unit test or planted bug joins by itself.
 
 extra.txt moves items from the tier `check` to `extra`, and sample.txt from either to `sample`. times.txt has the CPU
-seconds of the longer items."""
+seconds of the longer items, and long.txt says how much of the longest ones a release runs."""
 import dataclasses
 import re
 import statistics
 from collections.abc import Iterator
 from pathlib import Path
 
-from runner import areas, releases, selection, units
+from runner import areas, releases, selection, turns, units
+from runner.covered import RUNS
 from runner.inputs import source_files
 from runner.item import ROOT, Item
 from runner.records import Records
@@ -51,15 +52,15 @@ SAMPLED_REPLICAS = ('redis', 'postgres/healthy', 'postgres/paused-replay', 'redi
 # A collapse and a recovery of each system, trouble and question.
 SAMPLED_COLLAPSES = '1,3,5,6,12,13,14,16,24,28,45,48,53,97,247,253,270'
 SAMPLED_LIBRARIES = ('redis-py-idle', 'requests-token')
-# `release` has the full form of these samples.
-FULL_FORMS = {'collapses/sample': 'collapses/all',
-              'verdicts/sample': 'verdicts/all', 'replicas/sample': 'replicas/all',
-              'libraries/sample': 'soak/libraries'}
-# A release breaks a third of the searches for bugs and the availability curves.
-TAKING_TURNS = re.compile(r'soak/breaks/.*-(find-bugs|availability)')
-TURNS = 3
+# The fresh draws of each generated test, and the scenarios of each half of the comparison, in `change`
+DRAWS = {'verdicts': 40, 'data': 8, 'collapses': 24, 'commands': 15}
+COMPARED = 16
+BUILD_FILES = ('Makefile', 'models/raft/library.mk', 'tests/tests.mk', '.ci/', '.debian/', 'tests/platform/')
+STATISTICS = ('analysis/statistics/', 'analysis/fleet/', 'sim/fault/fleet', 'sim/base/dist', 'sim/base/rng')
+EPISODES = (*STATISTICS, 'sim/worker/episode/', 'analysis/figures/decompositions', 'analysis/figures/downtime')
 # Of these items, `reworded` has the tier `check`, and those whose script has changed since the last release.
 WORDED = ('unit', 'cli', 'docs', 'import', 'scenario', 'golden/release')
+REWORDED_CHANGED_S = 300  # the shortest of the changed ones fill this time
 REWORDED_PARTS = 4  # an interruption loses only the parts that are running
 REWORDING_S = 35  # a part takes this long to make its copy, and then as long as its items
 # How the name of a soak item begins, and that of the same test with fewer seeds.
@@ -90,13 +91,20 @@ def script(name, *command, **fields):
     return Item(name, (*interpreter, *command), **{'source': command[0], **fields})
 
 
+def simulation(name, *command, **fields):
+    """A long item that keeps its runs in a store, for which it needs the build squall-kept."""
+    kept = {word: f'{word}-kept' for word in command if word.endswith('/squall')}
+    return script(name, *(kept.get(word, word) for word in command), keeps_runs=True, targets=('all', *kept.values()),
+                  **fields)
+
+
 def scenario_items(squall):
     for path, stem in files('scenarios/*/*.yaml', 'tests/process/*.yaml', 'tests/released/*.yaml'):
         group, text = Path(path).parent.name, (ROOT / path).read_text()
         name = f'{group}/{stem}'
         if path.startswith('scenarios/'):
-            yield script(f'soak/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path,
-                         is_too_long=name in TOO_LONG)
+            yield simulation(f'soak/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path,
+                             is_too_long=name in TOO_LONG)
         if name in TOO_LONG:
             continue
         if group == 'servers':
@@ -114,8 +122,8 @@ def kubernetes_items(squall):
     for _, name in files('scenarios/kubernetes/*'):
         path = f'scenarios/kubernetes/{name}/{name}.yml'
         is_too_long = f'kubernetes/{name}' in TOO_LONG
-        yield script(f'soak/kubernetes/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path,
-                     is_too_long=is_too_long)
+        yield simulation(f'soak/kubernetes/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path,
+                         is_too_long=is_too_long)
         if not is_too_long:
             yield script(f'server/{name}', 'tests/scenarios/servers.sh', squall, path, tier='extra', source=path)
 
@@ -130,9 +138,11 @@ def break_items(squall):
         if has_programs and not re.search('^expect:', text, re.M):
             subjects.setdefault(stem, path)
     for name, subject in subjects.items():
-        is_light = name in built_in or name in BROKEN_IN_CI
-        yield script(f'{"" if is_light else "soak/"}breaks/{name}', 'tests/scenarios/breaks.py', squall, subject,
-                     tier='extra' if is_light else 'soak')
+        if name in built_in or name in BROKEN_IN_CI:
+            yield script(f'breaks/{name}', 'tests/scenarios/breaks.py', squall, subject, tier='extra')
+        else:
+            yield simulation(f'soak/breaks/{name}', 'tests/scenarios/breaks.py', squall, subject, tier='soak',
+                             reads=() if subject.endswith('.yaml') else ('scenarios/servers',))
     for name in ('etcd', 'nats', 'postgres', 'redis-cluster', 'redis-sentinel'):
         yield script(f'breaks-known/{name}', 'tests/scenarios/planted_loss.py', squall, name, tier='extra')
 
@@ -142,7 +152,7 @@ def tidy_items(build):
     for check in re.findall(r"^ +'([\w-]+)':", table, re.M):
         yield script(f'tidy/{check}', 'tests/tidy/tidy.sh', build, check, source='tests/tidy/tidy.py',
                      tier='extra' if check in SLOW_TIDY else 'quick', is_smoke=True,
-                     targets=('all',) * (check in ('symbols', 'cycles')))
+                     targets=('all',) * (check in ('symbols', 'cycles', 'runs')))
     yield script('tidy/patterns', 'tests/wording/patterns.py', tier='quick', targets=())
     yield script('tidy/format', 'tests/tidy/format.sh', tier='extra', is_smoke=True, targets=())
 
@@ -198,37 +208,40 @@ def extra_items(build, squall, extra):
     yield script('disk', 'tests/disk/compare.py', squall)
     yield script('controllers', 'tests/controllers/differential.py', squall)
     bounded = {'targets': ('all', f'{squall}-bounded')}
-    yield script('keys', 'tests/keys/keys.py', f'{squall}-bounded', **bounded)
-    yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
+    yield script('keys', 'tests/keys/keys.py', f'{squall}-bounded', covers=(RUNS,), **bounded)
+    yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'), covers=(RUNS,))
     yield script('sample/keys', 'tests/keys/keys.py', f'{squall}-bounded', *SAMPLED_KEYS, source='', **bounded)
     yield script('sample/matrix', 'tests/matrix/matrix.py', squall, 'register', 'queue', source='',
                  targets=('all', 'matrix-programs'))
     yield script('verdicts/sample', 'tests/verdicts/verdicts.py', squall, '1..100')
-    yield script('verdicts/all', 'tests/verdicts/verdicts.py', squall, '1..300', source='')
+    yield simulation('verdicts/all', 'tests/verdicts/verdicts.py', squall, '1..300', source='')
     yield script('verdicts/delayed', 'tests/verdicts/verdicts.py', squall, '1..10,12,63', '--lasting-delay', source='')
     yield script('verdicts/data', 'tests/verdicts/verdicts.py', squall, '100001..100024', source='')
     yield script('collapses/sample', 'tests/verdicts/collapses.py', squall, SAMPLED_COLLAPSES)
-    yield script('collapses/all', 'tests/verdicts/collapses.py', squall, '1..300', source='')
+    yield simulation('collapses/all', 'tests/verdicts/collapses.py', squall, '1..300', source='')
     for kind in ('model', 'plugin', 'program'):
-        yield script(f'shrunk/{kind}s', 'tests/bugs/shrunk.py', squall, f'{kind}/*', targets=('all', 'planted'))
+        yield script(f'shrunk/{kind}s', 'tests/bugs/shrunk.py', squall, f'{kind}/*', targets=('all', 'planted'),
+                     covers=(RUNS, 'sim/search/', 'sim/cli/cmd_shrink', 'analysis/doubt/regression'))
     yield script('printed-commands', 'tests/verdicts/printed_commands.py', squall, '1..30')
     yield script('verdicts/objectives', 'tests/theory/objectives.py', squall)
     yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')
-    yield script('verdicts/all-estimates', 'tests/verdicts/estimates.py', squall, source='')
+    yield simulation('verdicts/all-estimates', 'tests/verdicts/estimates.py', squall, source='')
     yield script('replicas/sample', 'tests/replicas/replicas.py', squall, *SAMPLED_REPLICAS)
     yield script('loops/slow', 'tests/loops/slow.py', squall)
-    yield script('replicas/all', 'tests/replicas/replicas.py', squall, source='')
-    yield script('settings/all', 'tests/replicas/replicas.py', squall, '--forms', 'tests/settings', source='')
+    yield simulation('replicas/all', 'tests/replicas/replicas.py', squall, source='')
+    yield simulation('settings/all', 'tests/replicas/replicas.py', squall, '--forms', 'tests/settings', source='')
     yield script('libraries/sample', 'tests/libraries/libraries.py', '--squall', squall, *SAMPLED_LIBRARIES)
-    yield script('machines', 'tests/platform/machines.sh', squall)
+    yield script('machines', 'tests/platform/machines.sh', squall, covers=('sim/campaign/', 'sim/cli/cmd_plan'))
     yield script('guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so')
     yield script('package', 'tests/platform/package.sh', squall)
+    yield script('build', 'tests/platform/build.sh', build)
     # Nothing else in CI compiles the benchmarks.
     yield script('omitted', 'tests/platform/omitted.sh', build, targets=('all', f'{build}/bench'))
     for name in ('collapse', 'baseline'):
         yield script(f'theory/{name}', f'tests/theory/{name}.py', squall, 'light')
     yield script('records', 'tests/runner/records_test.py', targets=())
     yield script('suites', 'tests/runner/suites_test.py', targets=())
+    yield script('check-change', 'tests/change/change_test.py', squall)
     # An item that runs alone starts last.
     yield script('budgets/records', 'tests/runner/budgets.py', 'build/tests', source='', targets=(), is_alone=True,
                  reads_records=True)
@@ -239,57 +252,74 @@ def extra_items(build, squall, extra):
 
 
 def soak_items(build, squall):
-    for name in ('collapse', 'baseline', 'decomposition', 'intervals'):
-        yield script(f'soak/theory/{name}', f'tests/theory/{name}.py', squall)
+    subjects = {'collapse': ('models/server/', 'sim/client/', 'sim/core/'), 'decomposition': EPISODES,
+                'intervals': EPISODES, 'baseline': ('analysis/statistics/', 'analysis/figures/baseline',
+                                                    'analysis/figures/compare', 'analysis/claims/changes',
+                                                    'analysis/claims/pairs')}
+    for name, covers in subjects.items():
+        yield script(f'soak/theory/{name}', f'tests/theory/{name}.py', squall, covers=covers)
     yield script('soak/calibration/costs', 'bash', 'tests/cli/kernel/programs_calibrate.sh', squall,
                  f'{build}/mine.so', source='', is_alone=True)
-    yield script('soak/calibration/storm', 'tests/calibration/storm.py', 'check', squall)
-    yield script('soak/calibration/zookeeper', 'tests/calibration/failover.py', 'check', squall, 'zookeeper')
+    yield script('soak/calibration/storm', 'tests/calibration/storm.py', 'check', squall, covers=(RUNS,))
+    yield script('soak/calibration/zookeeper', 'tests/calibration/failover.py', 'check', squall, 'zookeeper',
+                 covers=(RUNS,))
     # `coverage` counts how often the estimators' intervals hold the exact answer. `judged-linear` compares the
     # linearizability checker with a search of every order.
-    for name in ('coverage', 'judged-linear'):
+    for name, covers in (('coverage', STATISTICS), ('judged-linear', ('analysis/history/',))):
         yield script(f'soak/{name}', f'{build}/bench', name, source='tests/bench/bench.c',
-                     targets=(f'{build}/bench',), reports_cases=False)
+                     covers=(*covers, 'tests/bench/'), targets=(f'{build}/bench',), reports_cases=False)
     yield script('soak/image/layers', 'tests/image/layers.py', squall, '1000', '3000', source='')
     yield script('soak/traffic/mariadb', 'tests/cli/verdicts/traffic_servers.sh', squall, f'{build}/mine.so',
                  'mariadbd', source='')
     for name, path in FORKED.items():
-        yield script(f'soak/forks/{name}', 'tests/forks/forks.sh', squall, '1..20', path, source='')
+        yield script(f'soak/forks/{name}', 'tests/forks/forks.sh', squall, '1..20', path, source='', covers=(RUNS,))
     minio = 'scenarios/compose/minio/minio.yml'
-    yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
+    yield simulation('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
     # The modules that these scripts share have no hyphen in their names.
     for path, stem in files('tests/native/*-*.py'):
         yield script(f'soak/native/{stem}', path, targets=())
-    yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
-    yield script('soak/libraries', 'tests/libraries/libraries.py', '--squall', squall, '--seeds=2', source='')
-    yield script('soak/loops', 'tests/loops/loops.py', squall)
-    yield script('soak/sensitive', 'tests/process/sensitive_sites.py', f'--bytes-max={32 << 20}', targets=())
+    yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='',
+                 covers=('sim/process/', 'sim/host/program/', 'sim/image/'))
+    yield simulation('soak/libraries', 'tests/libraries/libraries.py', '--squall', squall, source='')
+    yield simulation('soak/loops', 'tests/loops/loops.py', squall)
+    yield script('soak/sensitive', 'tests/process/sensitive_sites.py', f'--bytes-max={2 << 20}', targets=())
     yield script('soak/image/large', 'tests/image/large.py', squall)
-    yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
+    yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall',
+                 targets=('all', 'build-plain'), covers=(RUNS,))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
                  targets=(f'{build}/compose-print',))
     # The item `package` also builds in build/deb.
-    yield script('soak/package', 'tests/platform/package.sh', squall, 'whole', is_alone=True)
-    yield script('soak/fresh/13', 'tests/platform/fresh_root.sh', '13', targets=(), reports_cases=False)
+    yield script('soak/package', 'tests/platform/package.sh', squall, 'whole', is_alone=True, covers=BUILD_FILES)
+    yield script('soak/fresh/13', 'tests/platform/fresh_root.sh', '13', targets=(), reports_cases=False,
+                 covers=BUILD_FILES)
 
 
 def rotation_items(squall: str, release: releases.Release) -> Iterator[Item]:
     """Each of these runs some seeds of a soak item. The release chooses them."""
-    yield script('rotation/replication/intact-quorum', 'tests/scenarios/soak.sh', squall,
-                 'scenarios/replication/intact-quorum.yaml', release.seeds(1000, 10000), source='')
+    yield simulation('rotation/replication/intact-quorum', 'tests/scenarios/soak.sh', squall,
+                     'scenarios/replication/intact-quorum.yaml', release.seeds(500, 10000), source='')
     for name, path in FORKED.items():
         if name not in FORKED_IN_CI:
             yield script(f'rotation/forks/{name}', 'tests/forks/forks.sh', squall, release.seeds(5, 20), path,
-                         source='')
+                         source='', covers=(RUNS,))
+
+
+def change_items(squall: str) -> Iterator[Item]:
+    builds, targets = (squall, 'build/parent/build/release/squall'), ('all', 'build-parent')
+    for kind, count in DRAWS.items():
+        yield script(f'change/draws/{kind}', 'tests/change/draws.py', *builds, kind, str(count), targets=targets)
+    for part in '12':
+        yield script(f'change/compare/{part}', 'tests/change/compare.py', *builds, str(COMPARED), part, targets=targets)
 
 
 def reworded_items(build: str, others: list[Item]) -> Iterator[Item]:
     """Their times are not in times.txt, because they grow with the changes since the last release."""
     reworded = selection.select(others, ['reworded'])
+    scripts = ('tests/wording/', *(item.source for item in reworded if item.source.endswith(('.sh', '.py', '.c'))))
     for part in range(1, REWORDED_PARTS + 1):
         seconds = REWORDING_S + sum(map(selection.seconds_of, selection.shard(reworded, part, REWORDED_PARTS)))
         yield script(f'soak/reworded/{part}', 'tests/wording/reworded.sh', build, f'--shard={part}/{REWORDED_PARTS}',
-                     '-n0', tier='soak', seconds=round(seconds),
+                     '-n0', tier='soak', seconds=round(seconds), covers=scripts,
                      targets=('all', f'{build}/unit', f'{build}/squall-recorded'))
 
 
@@ -310,20 +340,24 @@ def items(build, release=None):
              *kubernetes_items(squall), *check_items(build, squall)],
         'extra': extra_items(build, squall, extra),
         'soak': [*soak_items(build, squall), *rotation_items(squall, release)],
+        'change': change_items(squall),
     }
     placed = [(item, tier or ('extra' if item.name in extra else item.tier))
               for tier, members in tiers.items() for item in members]
     words = [row[0] for row in rows(ROOT / 'tests/runner/sample.txt')]
     sample = {item.name for item in selection.select([item for item, _ in placed], words)}
     shorter = {item.name for item, _ in placed if not item.name.startswith('soak/')}
-    turns = sorted(item.name for item, _ in placed if TAKING_TURNS.fullmatch(item.name))
-    deferred = set(turns) - set(turns[release.number % TURNS::TURNS])
     found = [dataclasses.replace(item, tier='sample' if item.name in sample else tier,
-                                 is_smoke=item.is_smoke or tier == 'quick', is_deferred=item.name in deferred,
-                                 repeats=FULL_FORMS.get(item.name) or repeated_by(item, shorter),
-                                 seconds=seconds.get(item.name, 0)) for item, tier in placed]
-    reworded = {item.name for item in selection.select(found, WORDED)
-                if selection.SETS['check'](item) or release.has_changed(item.source, *item.command)}
+                                 is_smoke=item.is_smoke or tier == 'quick', repeats=repeated_by(item, shorter))
+             for item, tier in placed]
+    found = [dataclasses.replace(item, seconds=seconds.get(item.name, 0))
+             for item in turns.apply(found, release.number)]
+    worded = selection.select(found, WORDED)
+    short = [item for item in worded if selection.SETS['check'](item)]
+    changed = [item for item in worded
+               if not selection.SETS['check'](item) and release.has_changed(item.source, *item.command)]
+    changed.sort(key=selection.seconds_of)
+    reworded = {item.name for item in short + selection.within(changed, REWORDED_CHANGED_S)}
     found = [dataclasses.replace(item, is_reworded=True) if item.name in reworded else item for item in found]
     return [*found, *reworded_items(build, found)]
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tests which items and seeds a release gets, and that `budgets/records` fails only for a wrong time."""
 import dataclasses
+import fnmatch
 import subprocess
 import sys
 import tempfile
@@ -9,7 +10,7 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 import report  # noqa: E402
-from runner import releases, selection, suites  # noqa: E402
+from runner import releases, selection, suites, turns  # noqa: E402
 from runner.item import ROOT, Result  # noqa: E402
 from runner.records import Records  # noqa: E402
 
@@ -45,12 +46,18 @@ def test_history(work):
 
 def test_rotation():
     soak = selected('soak')
-    turns = {name for name in soak if name.startswith('soak/breaks/') and name.endswith(('find-bugs', 'availability'))}
-    checks = [selected('release', number) for number in range(9, 19)]
-    thirds = [turns & set(check) for check in checks[:3]]
-    report.check(sorted(name for third in thirds for name in third) == sorted(turns), 'three releases miss a turn')
-    report.check(all(abs(len(third) - len(turns) / 3) < 1 for third in thirds), f'these are no thirds: {thirds}')
-    for name, count, total in (('replication/intact-quorum', 10, 10000), ('forks/consul', 4, 20)):
+    checks = [selected('release', number) for number in range(9, 29)]
+    names = [item.name for item in suites.items('build/release')]
+    for name in (name for name in names if turns.plan_of(name) not in ('', 'whole', 'part')):
+        count = sum(name in check for check in checks[:turns.COUNT])
+        report.check(count == 1, f'{turns.COUNT} releases run {name} {count} times')
+    parts = sorted(check['rotation/collapses/all'].command[1].partition('=')[2] for check in checks[:turns.COUNT])
+    cases = []
+    for report.PART in parts:
+        cases += report.part_of(list(range(26)))
+    report.check(cases == list(range(26)) and 'collapses/all' not in checks[0], f'the parts {parts} run {cases}')
+    report.check_each(['long.txt'], [f'{row} names no item' for row in turns.PLANS if not fnmatch.filter(names, row)])
+    for name, count, total in (('replication/intact-quorum', 20, 10000), ('forks/consul', 4, 20)):
         ranges = [word.split('..') for check in checks[:count] for word in check[f'rotation/{name}'].command
                   if '..' in word]
         seeds = sorted(seed for first, last in ranges for seed in range(int(first), int(last) + 1))
@@ -61,14 +68,14 @@ def test_rotation():
 def test_reworded():
     least, everything = selected('reworded'), selected('reworded', changed=None)
     report.check('cli/run' in least and set(least) < set(selected('check')), 'without changes, it is not `check`')
-    report.check(set(everything) == {name for word in suites.WORDED for name in selected(word)},
-                 'without history, it is not everything')
-    changed = frozenset({everything['cli/limits'].source, 'scenarios/storage/every-crash.yaml', 'tests/keys/keys.py'})
+    added_s = sum(selection.seconds_of(item) for name, item in everything.items() if name not in least)
+    report.check(0.9 < added_s / suites.REWORDED_CHANGED_S < 1.01, f'without history, it adds {added_s} seconds')
+    changed = frozenset({'tests/cli/verdicts/limits.sh', 'scenarios/storage/every-crash.yaml', 'tests/keys/keys.py'})
     added = set(selected('reworded', changed=changed)) - set(least)
     report.check(added == {'cli/limits', 'scenario/storage/every-crash'}, f'the changes add {added}')
     short, long = (sum(item.seconds for item in selected('soak/reworded', changed=paths).values())
                    for paths in (frozenset(), changed))
-    report.check(abs(long - short - sum(everything[name].seconds for name in added)) <= suites.REWORDED_PARTS,
+    report.check(abs(long - short - sum(selected('all')[name].seconds for name in added)) <= suites.REWORDED_PARTS,
                  f'the changes raise its time from {short} to {long}')
 
 

@@ -11,7 +11,7 @@ log=$work/log
 
 # The runner works on a copy of itself, whose files the tests can change.
 mkdir -p "$work/tree/tests/fake" "$work/tree/build/release"
-cp -R tests/{run,conftest.py,pytest.ini,lib.sh,report.py,runner} "$work/tree/tests"
+cp -R tests/{run,conftest.py,pytest.ini,lib.sh,report.py,runner,tidy} "$work/tree/tests"
 root=$PWD
 cd "$work/tree" || exit 2
 cat >tests/runner/suites.py <<'END'

@@ -8,6 +8,7 @@ Each form runs twice: with the scenario's checks and thresholds, and without the
 a broken server, because they would end the run before anything else could notice. The control is the unbroken system
 without checks, which must pass."""
 import copy
+import hashlib
 import json
 import os
 import re
@@ -15,7 +16,6 @@ import shutil
 import sqlite3
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 import yaml
@@ -175,7 +175,7 @@ class Lab:
     """A directory with the subject's files."""
 
     def __init__(self, squall, directory):
-        self.squall, self.directory, self.seed = squall, Path(directory), 1
+        self.squall, self.directory, self.seed, self.out = squall, directory, 1, None
 
     def call(self, *arguments):
         return subprocess.run((self.squall, *arguments), cwd=self.directory, capture_output=True, text=True)
@@ -184,7 +184,7 @@ class Lab:
         name = Path(subject).stem
         if subject.endswith('.yaml'):
             shutil.copytree(Path(subject).parent, self.directory, dirs_exist_ok=True)
-        else:
+        elif not (self.directory / f'{name}.yaml').exists():
             self.call('new', subject).check_returncode()
         source = Path(__file__).with_name('impostor.c')
         subprocess.run((os.environ.get('CC', 'cc'), '-O1', '-o', self.directory / 'impostor', source), check=True)
@@ -194,9 +194,11 @@ class Lab:
 
     def run(self, scenario):
         """Returns the exit status and the output."""
-        (self.directory / 'form.yaml').write_text(yaml.dump(scenario, Dumper=Dumper, sort_keys=False))
+        text = yaml.dump(scenario, Dumper=Dumper, sort_keys=False)
+        (self.directory / 'form.yaml').write_text(text)
+        self.out = self.directory / 'out' / f'{hashlib.sha256(text.encode()).hexdigest()[:16]}-{self.seed}'
         result = self.call('run', 'form.yaml', '--allow-processes', '--seed', str(self.seed), '--recheck', '0%',
-                           '--jobs', '1', '--restart', '--out', 'out', '--quiet', '--format', 'json=form.json')
+                           '--jobs', '1', '--out', self.out, '--quiet', '--format', 'json=form.json')
         return result.returncode, result.stdout + result.stderr
 
     def missing_program(self):
@@ -206,7 +208,7 @@ class Lab:
 
     def facts(self, scenario):
         """What the latest run showed: the ports that clients used, and the times of the faults."""
-        with sqlite3.connect(self.directory / 'out/results.sqlite') as results:
+        with sqlite3.connect(self.out / 'results.sqlite') as results:
             ports = {port for port, in results.execute('SELECT port FROM hop')}
             rows = results.execute('SELECT name, action, end_ns FROM fault').fetchall()
         # The time limit ends a permanent fault.
@@ -269,7 +271,7 @@ def break_scenario(lab, name, scenario):
 
 def main():
     squall, subject = os.path.abspath(sys.argv[1]), sys.argv[2]
-    with tempfile.TemporaryDirectory() as directory:
+    with report.workspace() as directory:
         lab = Lab(squall, directory)
         is_recipe = subject.endswith('.yaml') or Path(report.ROOT, f'scenarios/servers/{subject}.yaml').exists()
         if is_recipe and not re.search('^process ', lab.call('list', 'models').stdout, re.M):

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs a scenario with all its seeds, and replays one full-length run of every cell from the results file.
-# The results stay in out/soak, so an interrupted campaign continues. They are deleted when the programs or inputs change.
+# The results stay in the item's store (tests/runner/stores.py), so a later call only evaluates them again.
 # The summary of a template of `squall new` must fit on one screen.
 #   soak.sh SQUALL SCENARIO [SEEDS]    SEEDS replaces the scenario's own
 set -u
@@ -9,14 +9,13 @@ cd "$(dirname "$0")/../.."
 . tests/lib.sh
 # shellcheck source=tests/outcome.sh
 . tests/outcome.sh
-out=out/soak/$(basename "${2%.*}")${3:+-$3}
-mkdir -p out/soak
-log=$out.log
-fingerprint=${SQUALL_TEST_FINGERPRINT:-none}
-if ! grep -qsxF "$fingerprint" "$out.fingerprint"; then
-    rm -rf "$out" "$out.project"
-    echo "$fingerprint" >"$out.fingerprint"
+store=${SQUALL_TEST_STORE:-}
+if [ -z "$store" ]; then
+    store=$(mktemp -d)
+    trap 'rm -rf "$store"' EXIT
 fi
+out=$store/$(basename "${2%.*}")
+log=$out.log
 if ! prepare_example "$2" "$out.project"; then
     finish
     exit
@@ -36,5 +35,7 @@ else
     bad "$2"
 fi
 log=$out.replays.log
-[ ! -e "$out/results.sqlite" ] || holds "$2 replays" tests/scenarios/replays.py "$1" "$out/results.sqlite"
+if [ -e "$out/results.sqlite" ] && [ ! -e "$store/passed" ]; then
+    holds "$2 replays" tests/scenarios/replays.py "$1" "$out/results.sqlite"
+fi
 finish

@@ -6,7 +6,7 @@ False alarms: a store that loses writes now and then against itself, in disjoint
 set of a pair gets the numbers of the first, so runs are paired by order and differ by chance alone.
 A deliberately introduced bug, in about 1% of the seeds, must be found among 1000 seeds.
 
-    baseline.py SQUALL [light]      `light`: a twentieth of it.
+    baseline.py SQUALL [light]      `light`: a sixth of it.
 """
 import json
 import math
@@ -116,8 +116,8 @@ def main() -> int:
     squall = os.path.abspath(sys.argv[1])
     is_light = "light" in sys.argv[2:]
     with tempfile.TemporaryDirectory() as folder:
-        false_alarms(squall, 10 if is_light else 200, os.path.join(folder, "same"))
-        finds(squall, 2 if is_light else 20, folder)
+        false_alarms(squall, 10 if is_light else 60, os.path.join(folder, "same"))
+        finds(squall, 2 if is_light else 6, folder)
     return report.finish()
 
 

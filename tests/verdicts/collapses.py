@@ -100,6 +100,9 @@ class Answer:
         """A recovery need not pass if the trouble lowered the average too far, or broke the data."""
         return (self.question, self.run.status) == ('threshold', CROSSED) or self.is_unsafe()
 
+    def is_missed_collapse(self):
+        return self.expected() == COLLAPSE and self.run.status != FAIL
+
     def mistakes(self):
         return [name for name, is_made in self.laws.items() if is_made]
 
@@ -169,7 +172,7 @@ def ask(squall, directory, drawn, questions):
         document['time']['window'] = '1s'
         return simulate(squall, directory, name, own, document)
 
-    directory.mkdir(parents=True)
+    directory.mkdir(exist_ok=True)
     prolonged = overloads.prolonged(drawn)
     control, plain = observe('control', overloads.untroubled(prolonged)), observe('long', prolonged)
     answers = {}
@@ -221,7 +224,7 @@ def label(drawn):
 
 def examine(squall, directory, drawn):
     """Returns the draw's answers, and then those of each twin."""
-    shutil.rmtree(directory, ignore_errors=True)
+    report.clear(directory)
     answers = ask(squall, directory / label(drawn), drawn, drawn.questions)
     # The mix draws other faults for another system.
     shared = [question for question in drawn.questions if question != 'faultMix']
@@ -233,6 +236,7 @@ def examine(squall, directory, drawn):
 
 
 def build(tools):
+    tools.mkdir(exist_ok=True)
     compiler = ['cc', '-std=c23', '-D_GNU_SOURCE', '-Isim/include', '-O1', '-s']
     for command in ([*compiler, '-static', '-o', tools / 'queue', 'tests/verdicts/queue_program.c'],
                     [*compiler, '-shared', '-fPIC', '-o', tools / 'queue.so', 'tests/verdicts/queue_plugin.c']):
@@ -290,7 +294,7 @@ def check_laws(answers):
         among = [answer for answer in answers if mistake in answer.laws]
         limit(text, among, [answer for answer in among if answer.laws[mistake]])
     collapses = [answer for answer in answers if answer.expected() == COLLAPSE]
-    limit('collapses did not fail', collapses, [answer for answer in collapses if answer.run.status != FAIL],
+    limit('collapses did not fail', collapses, [answer for answer in collapses if answer.is_missed_collapse()],
           100 - FAILED_PERCENT_MIN)
     # A change of the engine or of a fixture must not leave the laws without a subject.
     if len({answer.drawn.number for answer in answers}) >= DRAWS_WITH_BOTH_TRUTHS:
@@ -309,7 +313,7 @@ def parse_arguments():
 
 def main():
     arguments = parse_arguments()
-    draws = [overloads.draw(number) for number in arguments.numbers]
+    draws = [overloads.draw(number) for number in report.part_of(arguments.numbers)]
     if arguments.list:
         for drawn in draws:
             print(describe(drawn), *drawn.questions, *(f'| {label(twin)}' for twin in drawn.twins()))
@@ -317,12 +321,10 @@ def main():
     if not has_programs(arguments.squall):
         return report.finish()
     own_answers, twin_answers = [], []
-    with tempfile.TemporaryDirectory() as temporary, tempfile.TemporaryDirectory(dir=report.MEMORY) as memory:
-        work = Path(arguments.keep or memory).resolve()
+    is_kept = arguments.keep or report.STORE
+    with tempfile.TemporaryDirectory() as temporary, report.workspace(arguments.keep, report.MEMORY) as work:
         tools = work / 'tools'
-        if arguments.keep:
-            tools.mkdir(parents=True, exist_ok=True)
-        else:
+        if not is_kept:
             tools.symlink_to(temporary)  # the place in memory may forbid execution
         build(tools)
         for drawn in draws:
@@ -331,7 +333,7 @@ def main():
             twin_answers += [answer for twin in twins for answer in twin]
             print(describe(drawn), describe_answers(own),
                   *(f'| {label(twin[0].drawn)} {describe_answers(twin)}' for twin in twins), flush=True)
-            if not arguments.keep:
+            if not is_kept:
                 shutil.rmtree(work / str(drawn.number))
     print_matrix(own_answers)
     check_laws(own_answers + twin_answers)

@@ -11,7 +11,6 @@ import os
 import sqlite3
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
@@ -196,8 +195,7 @@ def main():
     named = {f'{row[0].__name__.replace("_", "-")}-{row[1]}': row for row in CONFIGURATIONS}
     if not verdicts.has_programs(squall):
         return report.finish()
-    with tempfile.TemporaryDirectory() as temporary:
-        work = Path(temporary)
+    with report.workspace() as work:
         verdicts.build(work)
         close = [compare(squall, work / name, named[name]) for name in names or named if name in named]
         stores = [store_estimates.compare(squall, work, name) for name in names or store_estimates.SYSTEMS

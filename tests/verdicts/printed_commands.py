@@ -11,7 +11,6 @@ import re
 import shutil
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
@@ -74,18 +73,31 @@ class Shell:
         self.directory = directory
         self.environment = {**os.environ, 'PATH': f'{Path(squall).parent}:{os.environ["PATH"]}', 'COLUMNS': '1000',
                             'XDG_CACHE_HOME': str(directory.parent / 'cache')}
-        self.seen = set()
+        self.failures = {}  # by command; '' if it worked
 
     def follow(self, command, depth):
         done = subprocess.run(command, shell=True, cwd=self.directory, env=self.environment, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        report.check(done.returncode in verdicts.VERDICTS,
-                     f'{self.directory.name}: {command}: exit status {done.returncode}\n{done.stdout[-1000:]}')
+        has_worked = done.returncode in verdicts.VERDICTS
+        self.failures[command] = '' if has_worked else f'exit status {done.returncode}\n{done.stdout[-1000:]}'
         shutil.rmtree(self.directory / 'damaged-files', ignore_errors=True)  # a second copy must not replace it
         for printed in self.pattern.findall(done.stdout) if depth > 0 else ():
-            if printed not in self.seen:
-                self.seen.add(printed)
+            if printed not in self.failures:
                 self.follow(printed, depth - 1)
+
+
+def build(work):
+    subprocess.run(['cc', '-D_GNU_SOURCE', '-O1', '-o', work / 'service', 'tests/verdicts/service.c'], cwd=report.ROOT,
+                   check=True)
+
+
+def examine(squall, work, number):
+    """Returns the failure of each command."""
+    shell = Shell(squall, work / str(number))
+    report.clear(shell.directory)
+    verdicts.write(shell.directory / 'drawn.yaml', draw(number, work / 'service'))
+    shell.follow('squall run drawn.yaml --allow-processes --details --jobs 1', DEPTH)
+    return shell.failures
 
 
 def main():
@@ -96,18 +108,14 @@ def main():
     arguments = parser.parse_args()
     if not verdicts.has_programs(arguments.squall):
         return report.finish()
-    with tempfile.TemporaryDirectory() as temporary:
-        work = Path(arguments.keep or temporary).resolve()
-        work.mkdir(parents=True, exist_ok=True)
-        subprocess.run(['cc', '-D_GNU_SOURCE', '-O1', '-o', work / 'service', 'tests/verdicts/service.c'],
-                       cwd=report.ROOT, check=True)
+    with report.workspace(arguments.keep) as work:
+        build(work)
         for number in arguments.numbers:
-            shell = Shell(arguments.squall, work / str(number))
-            shell.directory.mkdir()
-            verdicts.write(shell.directory / 'drawn.yaml', draw(number, work / 'service'))
-            shell.follow('squall run drawn.yaml --allow-processes --details --jobs 1', DEPTH)
-            report.check(bool(shell.seen), f'{number}: the summary has no command')
-            print(number, *sorted(shell.seen), sep='\n  ')
+            failures = examine(arguments.squall, work, number)
+            for command, failure in failures.items():
+                report.check(not failure, f'{number}: {command}: {failure}')
+            report.check(len(failures) > 1, f'{number}: the summary has no command')
+            print(number, *failures, sep='\n  ')
     return report.finish()
 
 

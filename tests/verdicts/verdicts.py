@@ -11,11 +11,9 @@ import dataclasses
 import json
 import os
 import shlex
-import shutil
 import sqlite3
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 import yaml
@@ -70,7 +68,8 @@ def parse_arguments():
                         choices=[behavior.name for behavior
                                  in behaviors.DEFECTS + behaviors.QUIRKS + behaviors.LOSSES + behaviors.KEEPERS])
     parser.add_argument('--mode', action='append', choices=behaviors.MODES, help='only this one; may be repeated')
-    parser.add_argument('--no-replay', action='store_true', help='also skips the check that each behavior shows')
+    parser.add_argument('--no-replay', action='store_true', default=report.HAS_PASSED_WITH_STORE,
+                        help='also skips the check that each behavior shows')
     parser.add_argument('--lasting-delay', action='store_true',
                         help='instead of a replay, run again with a delay of 1 ms that must not change the verdict')
     parser.add_argument('--keep', metavar='DIR', help="keep each system's files, commands and output in DIR/NUMBER")
@@ -125,8 +124,7 @@ def examine(system, directory, arguments):
         write(directory / name, {**document, 'seeds': f'{system.number}..{system.number}'})
         return squall('run', name, '--jobs=1', '--recheck=0%').returncode
 
-    shutil.rmtree(directory, ignore_errors=True)
-    directory.mkdir()
+    report.clear(directory)
     is_estimate = system.mode == behaviors.ESTIMATE
     if not system.model:
         deployment = documents.manifests if system.mode == 'kubernetes' else documents.compose_file
@@ -201,7 +199,7 @@ def check_limits(results):
 
 def main():
     arguments = parse_arguments()
-    systems = [system for system in map(behaviors.System, arguments.numbers)
+    systems = [system for system in map(behaviors.System, report.part_of(arguments.numbers))
                if system.mode in (arguments.mode or behaviors.MODES)
                and (not arguments.behavior or system.behavior.name in arguments.behavior)]
     if not systems:
@@ -212,9 +210,7 @@ def main():
     if not has_programs(arguments.squall):
         return report.finish()
     results = []
-    with tempfile.TemporaryDirectory() as temporary:
-        work = Path(arguments.keep or temporary).resolve()
-        work.mkdir(parents=True, exist_ok=True)
+    with report.workspace(arguments.keep) as work:
         build(work)
         for system in systems:
             result = examine(system, work / str(system.number), arguments)

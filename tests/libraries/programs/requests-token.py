@@ -28,7 +28,7 @@ def send_reports():
         try:
             if 'X-Token' not in session.headers:
                 session.headers['X-Token'] = session.post('http://collector:9000/login').text
-            if session.post('http://collector:9000/reports', json={'time': time.time()}).ok:
+            if session.post('http://collector:9000/samples', json={'time': time.time()}).ok:
                 print('work done')
             elif os.environ['BROKEN'] != '1':
                 del session.headers['X-Token']
