@@ -53,4 +53,13 @@ expect 1 -- squall run async.yaml
 expect 0 -- squall shrink out/async -o small.yaml
 expect_outcome 3 'claim("untested-regression: writes/update").status == 3' -- squall run small.yaml --set disk.default.fsync=100ms
 
+# With this budget, the check for lost writes stays. The replicas are then compared only if their check is listed too.
+if has_programs && command -v redis-server >/dev/null; then
+    expect 0 -- squall shrink "$root/tests/replicas/redis/base.yml" --allow-processes -j1 --seed 1 --max-runs 1 -o replica.yaml \
+        --set 'system.options.arguments={n2: [--masterauth, wrong]}' --set time.limit=2s --set 'faults=[]'
+    expect_outcome 1 '[.findings[].check] == ["replicas-agree"]' -- squall run replica.yaml --allow-processes -j1 --recheck 0%
+else
+    skip 'a shrunk failure of a replica' 'redis-server is not installed'
+fi
+
 finish

@@ -177,4 +177,22 @@ expect_outcome 3 "$(doubts '"untested-policy: users"')" -- run untested-policy -
 expect_outcome 0 'claim("split-brain") | is({kind: "check", status: 0})' -- run nothing-checked --out other --restart \
     --set 'system.options.forbiddenLog={split-brain: two primaries}'
 
+# ---------------------------------------------------------------------------------------------- commands under the mix
+# The command fails once in each run. Once in 19 times is as rare as an inconclusive seed may be, and once in 3 is not.
+scenario own-command.yaml <<'END'
+time: {warmup: 0s, limit: 4s}
+system:
+  model: process
+  nodes: 1
+  faultModel: {tolerates: [pause], timeout: 100ms}
+  options: {command: [sleep, "99"], protocol: none, commands: {act: "test -e done || { echo >done; exit 4; }"}}
+faults: [{name: act, kind: AppChaos, signal: act, every: 200ms}]
+faultMix: true
+checks: [always: process.runs]
+accept: [untested-fault]
+seeds: 1..3
+END
+expect_outcome 0 'claim("failed-command: act").status == 0' -- squall run own-command.yaml --allow-processes -j1
+expect_outcome 3 'claim("failed-command: act").status == 3' -- squall run own-command.yaml --allow-processes -j1 --set faults.act.every=1s
+
 finish
