@@ -94,6 +94,7 @@ def available_forms(forms):
 def simulate(squall, scenario, out, *flags):
     """Returns the completed process and its CPU seconds."""
     report.clear(out)
+    (out / 'outcome.json').unlink(missing_ok=True)
     before = os.times()
     result = subprocess.run([squall, 'run', scenario, '--allow-processes', '--jobs=1', '--recheck=0%',
                              f'--out={out}', f'--format=json={out}/outcome.json', *flags],

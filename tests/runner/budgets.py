@@ -23,8 +23,8 @@ RELATED_S_MIN = 150  # of `change`
 RELEASE_S = 19000
 PARTS, PART_S = 4, 5400  # an hour on two cores that are a quarter idle
 LONG_S = 100  # such an item of a release needs a row in long.txt
-# These test the text that squall prints, so any change of squall runs them again.
-ABOUT_TEXT = ('cli/', 'docs/', 'verdicts/sample')
+# These test squall's commands and their text with short simulations, so any change of squall runs them again.
+ABOUT_COMMANDS = ('cli/', 'docs/', 'verdicts/sample')
 # CI needs a long test of each of these.
 SAMPLED = (*selection.AREAS, 'server', 'docker', 'controllers', 'sanitized/cli/pods', 'scenario/released')
 BEFORE_RELEASE = ('soak-too-long', 'soak/breaks', 'soak/fresh/13', 'soak/reworded', 'soak/judged-linear', 'soak/theory')
@@ -74,7 +74,7 @@ def check_release(number: int) -> None:
                                      if not turns.plan_of(whole.get(item.name, item.name))])
     report.check_each(['keys'], [f'{item.name} would run again after any change. Give it `covers` or `keeps_runs`'
                                  for item in long if item.targets and not item.covers and not item.keeps_runs
-                                 and not item.name.startswith(ABOUT_TEXT)])
+                                 and not item.name.startswith(ABOUT_COMMANDS)])
 
 
 def main():

@@ -5,8 +5,8 @@ A C file counts by its objects without debug information. They change with its h
 not with a comment at the end of a line. RUNS stands for all code that can change a stored run, which tidy/layers.py
 keeps apart from the rest. The hash of those objects is the simulation's key.
 
-For example, a changed constant in sim/spec/verdict.h changes objects in analysis/recovery, and so the key. A changed
-headline changes only an object in analysis/answer."""
+For example, a changed limit in a header of sim/spec changes the objects that use it, and so the key. A changed headline
+changes only an object in analysis/answer."""
 import subprocess
 import tempfile
 from collections.abc import Iterable
@@ -18,6 +18,8 @@ from runner.item import ROOT
 from tidy import layers
 
 RUNS = 'the runs'
+# Some of these constants reach only the evaluation, but can change the verdicts that the long tests expect.
+CONSTANTS = 'sim/spec/verdict.h'
 
 
 class Covered(NamedTuple):
@@ -33,7 +35,7 @@ def objects_of(source: str, build: str) -> list[str]:
 
 
 def files_of(covers: tuple[str, ...], files: Iterable[str], build: str) -> Covered:
-    sources, objects = set(), set()
+    sources, objects = {CONSTANTS} if RUNS in covers else set(), set()
     for path in files if covers else ():
         is_named = path.startswith(covers)
         if is_named or (RUNS in covers and layers.can_change_run(path)):

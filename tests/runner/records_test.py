@@ -61,11 +61,12 @@ def items(build):
 '''
 SOURCES = {
     'analysis/answer/headline.c': 'const char *headline = "recovered";\n',
-    'analysis/recovery/rule.c': '#include "sim/spec/verdict.h"\nint limit = LIMIT; /* seconds */\n',
+    'analysis/recovery/rule.c': '#include "sim/spec/limit.h"\nint limit = LIMIT; /* seconds */\n',
     'analysis/statistics/interval.c': 'int percent = 95;\n',
 }
 STORE_FILES = {
-    'sim/spec/verdict.h': '#define LIMIT 75\n',
+    'sim/spec/limit.h': '#define LIMIT 75\n',
+    'sim/spec/verdict.h': '#define SHARE 10\n',
     'tests/scenarios/long.sh': '. tests/lib.sh\necho evaluated >>build/runs\n'
                                '[ -e "$SQUALL_TEST_STORE/passed" ] || echo simulated >>build/runs\ngood\nfinish\n',
     'tests/theory/test.sh': '. tests/lib.sh\necho statistical >>build/runs\ngood\nfinish\n',
@@ -74,7 +75,8 @@ STORE_FILES = {
 STORE_CHANGES = {
     'analysis/answer/headline.c': ('recovered', 'came back', 'evaluated'),
     'analysis/recovery/rule.c': ('/* seconds */', '\n\n/* in seconds */', 'evaluated'),
-    'sim/spec/verdict.h': ('75', '76', 'evaluated simulated'),
+    'sim/spec/limit.h': ('75', '76', 'evaluated simulated'),
+    'sim/spec/verdict.h': ('10', '20', 'evaluated simulated'),
     'analysis/statistics/interval.c': ('95', '99', 'evaluated simulated statistical'),
     'tests/scenarios/long.sh': ('good', 'good # edited', 'evaluated simulated'),
 }
