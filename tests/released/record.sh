@@ -1,8 +1,10 @@
 #!/bin/bash
-# Records a release for tests/cli/commands/released.sh, in DIRECTORY/recorded.tar.gz: its scenarios, its options, and the results and JSON
-# of each line of DIRECTORY/commands.
-#   record.sh CHECKOUT DIRECTORY     CHECKOUT has the release's commit and its build
-#   record.sh --options SQUALL       prints each command with each of its options
+# Records a release for tests/cli/commands/released.sh, in DIRECTORY/recorded.tar.gz. It runs each line of DIRECTORY/commands, beside the
+# release's scenarios and those of DIRECTORY. The archive has the output of each line, the results with the JSON of their gate, the
+# scenarios and the options.
+#   record.sh CHECKOUT DIRECTORY         CHECKOUT has the release's commit and its build
+#   record.sh CHECKOUT DIRECTORY GATE    records only the results. The squall GATE evaluates them.
+#   record.sh --options SQUALL           prints each command with each of its options
 set -eu
 
 list_options()
@@ -15,9 +17,11 @@ list_options()
 [ "$1" != --options ] || { list_options "$2"; exit; }
 squall=$(realpath "$1/build/release/squall")
 directory=$(realpath "$2")
+gate=$(realpath "${3:-$squall}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 git -C "$1" archive HEAD scenarios | tar -x -C "$work"
+find "$directory" -name '*.yaml' -exec cp {} "$work" \;
 cd "$work"
 number=0
 while read -r -a words; do
@@ -25,7 +29,11 @@ while read -r -a words; do
     "$squall" "${words[@]}" >$number.json </dev/null || [ -s $number.json ]
 done <"$directory/commands"
 for results in */results.sqlite; do
-    "$squall" gate "${results%/*}" --format json >"${results%/*}.json" || [ -s "${results%/*}.json" ]
+    "$gate" gate "${results%/*}" --format json >"${results%/*}.json" || [ -s "${results%/*}.json" ]
 done
-list_options "$squall" >options
+if [ $# = 3 ]; then
+    rm -r scenarios [0-9]*.json
+else
+    list_options "$squall" >options
+fi
 tar --sort=name --owner=0 --group=0 -czf "$directory/recorded.tar.gz" -- *
