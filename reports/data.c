@@ -85,19 +85,15 @@ static bool on_newest(void *context, const struct results_row *row)
     return false;
 }
 
-/* The newest shard says what it is about, unless an older squall has written it. */
+/* The newest shard says what it is about, unless it is a migrated one without a plan. */
 static bool find_planned(struct loading *loading, struct err *err)
 {
-    static const char exists[] = "SELECT count(*) FROM sqlite_schema WHERE name='shard_plan'";
     static const char sql[] =
         "SELECT p.scenario_id, p.build_id FROM shard_plan p WHERE p.shard_id>(SELECT "
         "ifnull(max(h.shard_id),0) FROM shard h WHERE h.shard_id NOT IN (SELECT shard_id FROM "
         "shard_plan)) AND EXISTS (SELECT 1 FROM cell c JOIN run r USING(cell_id) WHERE "
         "c.scenario_id=p.scenario_id AND c.build_id=p.build_id) ORDER BY p.shard_id DESC LIMIT 1";
-    int64_t is_there = 0;
-    return results_query_integer(loading->data->results, exists, 0, &is_there, err) &&
-           (is_there == 0 ||
-            results_query(loading->data->results, sql, NULL, 0, on_newest, loading, err));
+    return results_query(loading->data->results, sql, NULL, 0, on_newest, loading, err);
 }
 
 static bool find_newest(struct loading *loading, struct err *err)
@@ -389,18 +385,11 @@ static bool on_kept(void *context, const struct results_row *row)
     return true;
 }
 
-/* Files of an older squall have no such table. */
 static bool load_has_arms(struct report_data *data, struct err *err)
 {
     int64_t count = 0;
-    bool is_fine = results_query_integer(data->results,
-                                         "SELECT count(*) FROM sqlite_schema WHERE "
-                                         "name='metastability'",
-                                         0, &count, err);
-    if (is_fine && count > 0) {
-        is_fine = results_query_integer(data->results, "SELECT count(*) FROM metastability", 0,
-                                        &count, err);
-    }
+    const bool is_fine =
+        results_query_integer(data->results, "SELECT count(*) FROM metastability", 0, &count, err);
     data->has_arms = count > 0;
     return is_fine;
 }

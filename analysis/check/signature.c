@@ -9,14 +9,14 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Their duplicates were released with the check's name as the signature, which still matches. */
+/* As a pattern, the name of such a check also matches its duplicates. */
 bool signature_names_duplicates(const char *check)
 {
     return strcmp(check, "queue") == 0 || strcmp(check, "set") == 0 || strcmp(check, "log") == 0 ||
            strcmp(check, "sound-by-type") == 0;
 }
 
-/* All other anomalies were released with only the check's name as their signature. */
+/* All other anomalies have only the check's name as their signature. */
 static bool has_own_signature(const char *check, const char *anomaly)
 {
     if (signature_names_duplicates(check)) {
@@ -61,19 +61,11 @@ bool signature_has_room(const struct vec *violations, bool is_known)
     return violations->count + (is_known ? 1 : 0) < RESULT_VIOLATIONS_MAX;
 }
 
-/* An entry from an earlier release may quote the secret that the signature masks. */
-static bool is_unmasked(const char *text, const char *masked)
-{
-    /* glibc's own reports have such stars too. */
-    return text_glob(masked, text) && strstr(text, "***") == NULL;
-}
-
 bool signature_matches(const char *pattern, const char *signature)
 {
     const size_t length = strlen(pattern);
-    /* A pattern that names no calls sees only the stem, which was the whole signature up to 0.7.0.
-     * So "requests-recover *db*" accepts the service db, but not a worker that has stopped calling
-     * it. */
+    /* A pattern that names no calls sees only the stem. So "requests-recover *db*" accepts the
+     * service db, but not a worker that has stopped calling it. */
     char stem[SIGNATURE_SIZE];
     const size_t stem_length = signature_stem_length(signature);
     if (signature[stem_length] != '\0' && signature_stem_length(pattern) == length) {
@@ -82,8 +74,7 @@ bool signature_matches(const char *pattern, const char *signature)
     }
     return strcmp(pattern, signature) == 0 || text_glob(pattern, signature) ||
            (signature_names_duplicates(pattern) && strncmp(signature, pattern, length) == 0 &&
-            signature[length] == ' ') ||
-           (strstr(signature, "***") != NULL && is_unmasked(pattern, signature));
+            signature[length] == ' ');
 }
 
 bool signature_is_consequence(const struct spec_known *known, const char *signature)

@@ -12,11 +12,8 @@
 bool signature_names_duplicates(const char *check);
 /* For a violation that one of squall's checks reports. `anomaly` may be NULL or "". */
 struct signature signature_of_check(const char *check, const char *anomaly);
-/* For a message of a plugin or of an older release, which may begin with "ANOMALY:". */
+/* For a message of a model, which may begin with "ANOMALY:". */
 struct signature signature_of_foreign(const char *check, const char *message);
-/* For a stored violation without a signature. It also serves a plugin that reports a violation
- * under the name of a crash, of process.runs or of antithesis. */
-struct signature signature_of_stored(const char *check, const char *message);
 /* Does one of the violations (struct result_violation) have this signature? An accepted violation
  * does not stand for one that is not accepted. */
 bool signature_is_among(const struct vec *violations, const struct signature *signature,

@@ -42,7 +42,7 @@ static const char *site_text(struct judging *judging, uint32_t cell, long long r
 const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
 {
     const struct asked_cell *asked = &judging->asked->cells[cell];
-    const long long run = results_run_id(judging->query->results, asked->id, seed);
+    const long long run = results_run_id(asked->id, seed);
     const char *site = site_text(judging, cell, run);
     if (site[0] != '\0' && asked->spec->mix == NULL) {
         return site;
@@ -103,7 +103,7 @@ void judging_name_filesystem(struct judging *judging, struct outcome_failure *fa
             judging->query, failure->cell,
             "SELECT count(*) FROM fault WHERE run_id=%lld AND action IN ('power-loss', "
             "'node-loss') AND start_ns<=%lld",
-            (long long)results_run_id(judging->query->results, asked->id, failure->seed),
+            (long long)results_run_id(asked->id, failure->seed),
             isnan(failure->at_s) ? LLONG_MAX : llround(failure->at_s * 1e9))) > 0;
     if (!follows_power_loss && asked->spec->filesystem_count == 0) {
         return;

@@ -219,12 +219,7 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
     const bool is_accepted = values[AT_KNOWN].integer != 0;
     const bool is_first = values[AT_FIRST].integer != 0;
     const bool is_death = values[AT_TIME].type == RESULTS_NULL;
-    struct signature recovered;
-    const char *signature = values[AT_SIGNATURE].text;
-    if (values[AT_SIGNATURE].type == RESULTS_NULL) {
-        recovered = signature_of_stored(check, values[AT_MESSAGE].text);
-        signature = recovered.text;
-    }
+    const char *signature = is_death ? check : values[AT_SIGNATURE].text;
     const struct standing standing =
         is_accepted ? (struct standing){0}
                     : judging_standing(judging, row->cell, check,

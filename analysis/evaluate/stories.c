@@ -46,10 +46,9 @@ static bool fits(const struct outcome *outcome, const struct vec *moments, const
     return moments != NULL && moments->count > 0;
 }
 
-static int64_t run_id_of(const struct outcome *outcome, struct results *results,
-                         const struct outcome_failure *failure)
+static int64_t run_id_of(const struct outcome *outcome, const struct outcome_failure *failure)
 {
-    return results_run_id(results, outcome->cells[failure->cell].id, failure->seed);
+    return results_run_id(outcome->cells[failure->cell].id, failure->seed);
 }
 
 bool outcome_has_story(const struct outcome *outcome, struct results *results,
@@ -57,9 +56,8 @@ bool outcome_has_story(const struct outcome *outcome, struct results *results,
 {
     struct vec moments;
     vec_init(&moments, sizeof(struct result_moment), RESULT_MOMENTS_MAX);
-    const bool has =
-        results_read_story(results, run_id_of(outcome, results, failure), &moments, NULL) &&
-        fits(outcome, &moments, failure->reason);
+    const bool has = results_read_story(results, run_id_of(outcome, failure), &moments, NULL) &&
+                     fits(outcome, &moments, failure->reason);
     vec_release(&moments);
     return has;
 }
@@ -71,8 +69,7 @@ bool outcome_load_stories(struct outcome *outcome, struct results *results, stru
     for (uint32_t i = 0; i < count && is_fine; i++) {
         struct outcome_failure *failure =
             i < outcome->failure_count ? &outcome->failures[i] : outcome->answer.failure;
-        is_fine = load_story(outcome, results, run_id_of(outcome, results, failure),
-                             &failure->moments, err);
+        is_fine = load_story(outcome, results, run_id_of(outcome, failure), &failure->moments, err);
         const bool is_shown = strcmp(failure->verdict, "error") == 0 ||
                               fits(outcome, failure->moments, failure->reason);
         failure->moments = is_shown ? failure->moments : NULL;
@@ -81,8 +78,7 @@ bool outcome_load_stories(struct outcome *outcome, struct results *results, stru
     for (uint32_t i = 0; i < outcome->claim_count && is_fine; i++) {
         struct outcome_claim *claim = &claims[i];
         if (outcome_is_crossing(claim)) {
-            const int64_t run_id =
-                results_run_id(results, outcome->cells[claim->cell].id, claim->seed);
+            const int64_t run_id = results_run_id(outcome->cells[claim->cell].id, claim->seed);
             is_fine = load_story(outcome, results, run_id, &claim->moments, err);
             claim->moments = is_about(claim->moments, claim->name) ? claim->moments : NULL;
         }

@@ -66,7 +66,7 @@ static bool on_param(void *context, const struct results_row *row)
     return true;
 }
 
-static bool load_cell(struct comparing *comparing, uint32_t index, bool has_fleets)
+static bool load_cell(struct comparing *comparing, uint32_t index)
 {
     static const char params[] =
         "SELECT name, value FROM cell_param WHERE cell_id=CAST(?1 AS INTEGER) ORDER BY name";
@@ -76,12 +76,9 @@ static bool load_cell(struct comparing *comparing, uint32_t index, bool has_flee
         "r.cell_id=c.cell_id), (SELECT count(*) FROM run r WHERE r.cell_id=c.cell_id AND "
         "measured_ns>0), (SELECT count(*) FROM metastability m JOIN run r USING(run_id) WHERE "
         "r.cell_id=c.cell_id) FROM cell c WHERE cell_id=CAST(?1 AS INTEGER)";
-    static const char about[] =
-        "SELECT coalesce(replicas, 0), 0, (SELECT count(*) FROM run r WHERE r.cell_id=c.cell_id "
-        "AND measured_ns>0), 0 FROM cell c WHERE cell_id=CAST(?1 AS INTEGER)";
     struct compared *cell = comparing->loading = &comparing->cells[index];
-    struct results_cursor row = results_select(comparing->results, has_fleets ? about_fleet : about,
-                                               cell->cell_id, NULL, comparing->err);
+    struct results_cursor row =
+        results_select(comparing->results, about_fleet, cell->cell_id, NULL, comparing->err);
     while (results_next(&row)) {
         cell->machines = row.values[0].integer;
         cell->has_estimate = row.values[1].integer > 0;
@@ -272,15 +269,8 @@ bool compare_cells(struct results *results, const int64_t *cell_ids, uint32_t co
 {
     struct comparing comparing = {
         .results = results, .count = count, .on_pair = on_pair, .context = context, .err = err};
-    int64_t tables = 0;
     if (count < 2 || count > COMPARE_CELLS_MAX) {
         return true;
-    }
-    if (!results_query_integer(results,
-                               "SELECT count(*) FROM sqlite_master WHERE name IN('estimate',"
-                               "'fleet_service','metastability')",
-                               0, &tables, err)) {
-        return false;
     }
     arena_init(&comparing.arena);
     comparing.cells = calloc(count, sizeof(*comparing.cells));
@@ -289,7 +279,7 @@ bool compare_cells(struct results *results, const int64_t *cell_ids, uint32_t co
     bool is_fine = true;
     for (uint32_t i = 0; i < count && is_fine; i++) {
         comparing.cells[i].cell_id = cell_ids[i];
-        is_fine = load_cell(&comparing, i, tables == 3);
+        is_fine = load_cell(&comparing, i);
     }
     if (is_fine) {
         find_differences(&comparing);

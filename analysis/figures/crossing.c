@@ -215,16 +215,11 @@ static bool search_times(struct search *search, struct results *results, int64_t
         "SELECT r.seed, hex(s.share) FROM run_share s JOIN run r "
         "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) ORDER BY r.seed";
     const char *region = search->asked->region;
-    int64_t tables = 0;
     char id[24];
     (void)snprintf(id, sizeof(id), "%lld", (long long)cell_id);
     const char *parameters[] = {id, region};
-    return results_query_integer(results,
-                                 "SELECT count(*) FROM sqlite_schema WHERE name='run_share'", 0,
-                                 &tables, err) &&
-           (tables == 0 ||
-            results_query_runs(results, region != NULL ? of_regions : of_runs, parameters,
-                               region != NULL ? 2 : 1, take_times, search, err));
+    return results_query_runs(results, region != NULL ? of_regions : of_runs, parameters,
+                              region != NULL ? 2 : 1, take_times, search, err);
 }
 
 static void search_values(struct search *search, const struct threshold_data *data)

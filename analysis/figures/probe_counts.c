@@ -60,7 +60,7 @@ static void add_declared(struct loading *loading, struct tally *tally, const str
     for (uint32_t group = 0; group < spec->group_count; group++) {
         const struct sq_model *model = spec->groups[group].model;
         const bool is_repeated = group > 0 && spec->groups[group - 1].model == model;
-        for (uint32_t i = 0; model != NULL && !is_repeated && i < spec_name_count(model); i++) {
+        for (uint32_t i = 0; model != NULL && !is_repeated && i < model->name_count; i++) {
             const struct sq_name *name = &model->names[i];
             if (name->kind != SQ_NAME_PROBE || name->description == NULL ||
                 !can_be_hit(spec, name->name)) {

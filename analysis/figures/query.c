@@ -30,8 +30,7 @@ const char *query_text(struct query *query, const char *text)
 size_t query_fact(struct query *query, uint32_t cell, const char *seed, enum fact fact,
                   const char *subject)
 {
-    const int64_t run_id =
-        results_run_id(query->results, query->asked->cells[cell].id, strtoull(seed, NULL, 16));
+    const int64_t run_id = results_run_id(query->asked->cells[cell].id, strtoull(seed, NULL, 16));
     size_t value = 0;
     query->is_fine =
         query->is_fine &&

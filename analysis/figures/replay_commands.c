@@ -17,9 +17,8 @@ const char *query_replay_episode(struct query *query, uint32_t cell, uint64_t se
     const struct asked_cell *asked = &query->asked->cells[cell];
     struct episode_choice choice = {0};
     if (asked->spec->fleet.is_asked && asked->replay != NULL && query->is_fine) {
-        query->is_fine =
-            episode_choose(query->results, results_run_id(query->results, asked->id, seed), label,
-                           &choice, query->err);
+        query->is_fine = episode_choose(query->results, results_run_id(asked->id, seed), label,
+                                        &choice, query->err);
     }
     return choice.label[0] == '\0'
                ? ""
@@ -34,8 +33,8 @@ const char *query_replay_violation(struct query *query, uint32_t cell, const cha
     const char *command = "";
     if (asked_has_episodes(asked->spec) && query->is_fine) {
         const uint64_t number = strtoull(seed, NULL, 16);
-        const struct fact_key key = {results_run_id(query->results, asked->id, number),
-                                     FACT_FAILED_EPISODE, arena_printf(query->arena, "%u", ord)};
+        const struct fact_key key = {results_run_id(asked->id, number), FACT_FAILED_EPISODE,
+                                     arena_printf(query->arena, "%u", ord)};
         size_t position = 0;
         query->is_fine = facts_read(query->results, key, &position, query->err);
         struct query_rows row = query_select(

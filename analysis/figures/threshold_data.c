@@ -194,24 +194,12 @@ bool threshold_data_load_values(struct threshold_data *data, struct results *res
 bool threshold_data_load_failed(struct threshold_data *data, struct results *results,
                                 int64_t cell_id, const char *status, struct err *err)
 {
-    int64_t has_table = 0;
     if (status == NULL) {
         for (uint32_t i = 0; i < data->runs.count; i++) {
             struct threshold_run *run = vec_at(&data->runs, i);
             run->failed = run->offered - run->ok;
         }
         return true;
-    }
-    if (!results_query_integer(results,
-                               "SELECT count(*) FROM sqlite_schema WHERE name='unanswered'", 0,
-                               &has_table, err)) {
-        return false;
-    }
-    if (has_table == 0) {
-        return err_input(
-            err, MISTAKE_UNSUPPORTED_RESULTS,
-            "an older squall wrote these results and did not store why requests failed: "
-            "rerun the scenario");
     }
     struct results_cursor row =
         results_select(results,

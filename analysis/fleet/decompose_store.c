@@ -459,12 +459,8 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct run_s
 {
     const struct spec_fleet *fleet = &spec->fleet;
     struct loader loader = {.report = report};
-    int64_t has_table = 0;
     memset(report, 0, sizeof(*report));
-    if (!results_query_integer(results, "SELECT count(*) FROM sqlite_master WHERE name='episode'",
-                               0, &has_table, err) ||
-        has_table == 0 ||
-        !results_query_id(
+    if (!results_query_id(
             results,
             "SELECT count(*) FILTER (WHERE class LIKE 'machine-lost:%' AND class NOT LIKE '%@%')>0 "
             "AND NOT max(class LIKE 'leader-lost:%'), "

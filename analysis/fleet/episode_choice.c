@@ -54,15 +54,7 @@ bool episode_choose(struct results *results, int64_t run_id, const char *label,
     static const char sql[] =
         "SELECT class||'#'||number AS label, trace_hash FROM episode WHERE run_id=CAST(?1 AS "
         "INTEGER) AND iif(?2<>'', label=?2, 1+ord=CAST(?3 AS INTEGER))";
-    int64_t tables = 0;
     *choice = (struct episode_choice){0};
-    if (!results_query_integer(results, "SELECT count(*) FROM sqlite_schema WHERE name='episode'",
-                               0, &tables, err)) {
-        return false;
-    }
-    if (tables == 0) {
-        return true;
-    }
     size_t failed = 0;
     if (!facts_read(results, (struct fact_key){run_id, FACT_FAILED_EPISODE, ""}, &failed, err)) {
         return false;

@@ -71,20 +71,14 @@ static bool on_row(void *context, const struct results_row *row)
     return true;
 }
 
-/* A file of an older squall does not tell: its intervals are as they are. */
 static bool load_sequential(struct results *results, const char *cell_id, bool *is_sequential,
                             struct err *err)
 {
-    int64_t has_table = 0;
     int64_t count = 0;
     char sql[128];
     snprintf(sql, sizeof(sql),
              "SELECT count(*) FROM fleet_estimator WHERE sequential=1 AND cell_id=%s", cell_id);
-    const bool is_fine =
-        results_query_integer(results,
-                              "SELECT count(*) FROM sqlite_master WHERE name='fleet_estimator'", 0,
-                              &has_table, err) &&
-        (has_table == 0 || results_query_integer(results, sql, 0, &count, err));
+    const bool is_fine = results_query_integer(results, sql, 0, &count, err);
     *is_sequential = count > 0;
     return is_fine;
 }
@@ -94,23 +88,19 @@ bool estimate_load(struct results *results, int64_t cell_id, const struct estima
 {
     struct loader loader = {.seeds = seeds, .sums = sums};
     char id[24];
-    int64_t has_table = 0;
     snprintf(id, sizeof(id), "%lld", (long long)cell_id);
     const char *parameters[] = {id};
     bool is_fine =
         load_sequential(results, id, &loader.is_sequential, err) &&
-        results_query_integer(results, "SELECT count(*) FROM sqlite_master WHERE name='estimate'",
-                              0, &has_table, err) &&
-        (has_table == 0 ||
-         results_query(
-             results,
-             "SELECT e.service, e.method, paired, n, lengths, hits, e.events, down, down2, "
-             "outages, cross_sum, hours, hours2, weights, weights2, weight_max, "
-             "simulated_h, unavailability, outages_per_h, mttf_h, worst_h, worst_path, worst_hash, "
-             "r.seed "
-             "FROM estimate e JOIN run "
-             "r USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) ORDER BY ord, run_id",
-             parameters, 1, on_row, &loader, err));
+        results_query(
+            results,
+            "SELECT e.service, e.method, paired, n, lengths, hits, e.events, down, down2, "
+            "outages, cross_sum, hours, hours2, weights, weights2, weight_max, "
+            "simulated_h, unavailability, outages_per_h, mttf_h, worst_h, worst_path, worst_hash, "
+            "r.seed "
+            "FROM estimate e JOIN run "
+            "r USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) ORDER BY ord, run_id",
+            parameters, 1, on_row, &loader, err);
     *count = loader.count;
     return is_fine;
 }

@@ -151,18 +151,12 @@ bool fleet_store_load(struct results *results, int64_t cell_id,
                       struct err *err)
 {
     struct loader loader = {.rows = rows};
-    int64_t has_table = 0;
-    const bool is_fine =
-        results_query_integer(results,
-                              "SELECT count(*) FROM sqlite_master WHERE name='fleet_service'", 0,
-                              &has_table, err) &&
-        (has_table == 0 ||
-         results_query_id(
-             results,
-             "SELECT service, ord, machines, needed, failover_h, half_width, confidence, "
-             "theory, unavailability, outages_per_h, mttf_h, month, year, decade FROM "
-             "fleet_service WHERE cell_id=CAST(?1 AS INTEGER) ORDER BY ord, service",
-             cell_id, on_row, &loader, err));
+    const bool is_fine = results_query_id(
+        results,
+        "SELECT service, ord, machines, needed, failover_h, half_width, confidence, "
+        "theory, unavailability, outages_per_h, mttf_h, month, year, decade FROM "
+        "fleet_service WHERE cell_id=CAST(?1 AS INTEGER) ORDER BY ord, service",
+        cell_id, on_row, &loader, err);
     *count = loader.count;
     return is_fine;
 }

@@ -47,7 +47,7 @@ static void release(void *state)
 
 static bool is_shown_by(const struct sq_model *model)
 {
-    for (uint32_t i = 0; model != NULL && i < spec_name_count(model); i++) {
+    for (uint32_t i = 0; model != NULL && i < model->name_count; i++) {
         if (strcmp(model->names[i].name, PRESENCE_SHOWN) == 0) {
             return true;
         }

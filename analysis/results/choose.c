@@ -93,22 +93,3 @@ bool results_choose_all(struct results *results, struct err *err)
 {
     return store_execute(results, drop_sql, "read", err);
 }
-
-/* -------------------------------------------------------------------------------- older formats */
-
-bool results_know_asked(struct results *results, struct err *err)
-{
-    static const char sql[] =
-        "CREATE TEMP VIEW last AS SELECT c.scenario_id, c.build_id FROM main.run r JOIN main.cell "
-        "c USING(cell_id) LEFT JOIN main.run_cost k USING(run_id) ORDER BY k.shard_id DESC LIMIT 1;"
-        "CREATE TEMP VIEW outcome AS SELECT '' AS file, yaml FROM main.scenario WHERE scenario_id="
-        "(SELECT scenario_id FROM last);"
-        "CREATE TEMP TABLE claim(ord, cell_id, kind, name, status, replay);"
-        "CREATE TEMP VIEW outcome_cell AS SELECT c.rowid AS ord, c.cell_id FROM main.cell c JOIN "
-        "last USING(scenario_id, build_id);";
-    int64_t count = 0;
-    return results_query_integer(results,
-                                 "SELECT count(*) FROM main.sqlite_schema WHERE name='outcome'", 0,
-                                 &count, err) &&
-           (count > 0 || store_execute(results, sql, "read", err));
-}

@@ -62,12 +62,7 @@ bool episode_rows_set_build(struct results *results, uint64_t system, const char
 
 bool episode_rows_merge(struct results *results, struct err *err)
 {
-    int64_t tables = 0;
-    return store_integer(results,
-                         "SELECT count(*) FROM other.sqlite_schema WHERE name='episode_record'",
-                         &tables, err) &&
-           (tables == 0 ||
-            store_execute(results,
-                          "REPLACE INTO main.episode_record SELECT * FROM other.episode_record",
-                          "write", err));
+    return store_execute(results,
+                         "REPLACE INTO main.episode_record SELECT * FROM other.episode_record",
+                         "write", err);
 }

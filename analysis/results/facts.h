@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads the facts of stored runs (analysis/run/fact.h), whichever release has made them. */
+ * Reads the facts of stored runs (analysis/run/fact.h). */
 #ifndef SQUALL_ANALYSIS_FACTS_H
 #define SQUALL_ANALYSIS_FACTS_H
 
@@ -18,10 +18,5 @@ bool facts_read(struct results *results, struct fact_key key, size_t *value, str
 /* The server's own words in the run's server-error note number `ord`; "": it quotes none. */
 bool facts_read_reply(struct results *results, int64_t run_id, uint32_t ord,
                       char reply[RESULT_WORDS_SIZE], struct err *err);
-
-/* For these functions: SQL that searches the messages of the older run ?1. ?2 is the fact's
- * subject, or the note's number. */
-const char *facts_stored_sql(enum fact fact);
-const char *facts_stored_reply_sql(void);
 
 #endif

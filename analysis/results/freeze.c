@@ -77,9 +77,12 @@ bool results_freeze(struct results *results, struct err *err)
 {
     ASSERT(results != NULL);
     ASSERT(results->mode == RESULTS_READ);
+    if (results->is_copy) {
+        return true;
+    }
     ASSERT(results->statements.count == 0);
     bool is_wal = false;
-    if (!store_execute(results, "BEGIN; SELECT 1 FROM sqlite_schema", "read", err) ||
+    if (!store_execute(results, "BEGIN; SELECT 1 FROM build", "read", err) ||
         !store_walk(results, "PRAGMA journal_mode", 0, take_mode, &is_wal, err)) {
         return false;
     }
@@ -93,5 +96,5 @@ bool results_freeze(struct results *results, struct err *err)
     if (!sql_functions_add(copied)) {
         return store_fail(results, "read", err);
     }
-    return store_execute(results, settings, "read", err) && store_stand_in(results, err);
+    return store_execute(results, settings, "read", err);
 }

@@ -176,12 +176,8 @@ static const char samples_sql[] =
 
 static bool find_conflicts(struct results *results, struct err *err)
 {
-    int64_t has_table = 0;
     return store_execute(results, conflicts_sql, "write", err) &&
-           store_integer(results,
-                         "SELECT count(*) FROM other.sqlite_schema WHERE name='run_recording'",
-                         &has_table, err) &&
-           (has_table == 0 || store_execute(results, samples_sql, "write", err)) &&
+           store_execute(results, samples_sql, "write", err) &&
            store_execute(results,
                          "INSERT INTO temp.outdated SELECT there FROM temp.conflict WHERE is_older",
                          "write", err);
@@ -196,18 +192,12 @@ static const char other_cpus_sql[] =
 bool input_rows_merge(struct results *results, uint64_t *of_other_cpus, struct err *err)
 {
     int64_t count = 0;
-    int64_t has_table = 0;
     if (!store_execute(results,
                        "CREATE TEMP TABLE IF NOT EXISTS conflict(cell_id, here, there, is_older);"
                        "CREATE TEMP TABLE IF NOT EXISTS outdated(run_id INTEGER PRIMARY KEY);"
                        "DELETE FROM temp.conflict; DELETE FROM temp.outdated",
-                       "write", err) ||
-        !store_integer(results, "SELECT count(*) FROM other.sqlite_schema WHERE name='input'",
-                       &has_table, err)) {
+                       "write", err)) {
         return false;
-    }
-    if (has_table == 0) {
-        return true;
     }
     bool is_fine =
         find_conflicts(results, err) && store_integer(results, other_cpus_sql, &count, err);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Merges results files. The other file is attached as `other`, and everything is copied in one
- * transaction. Run rows are copied unchanged, table by table, in key order. A file of another
- * version has different ids for the same runs, so runs are identified by cell and seed. Cell sums
+ * transaction. Run rows are copied unchanged, table by table, in key order. Cell sums
  * are not copied, because runs in both files would count twice. They grow by the contributions of
  * the added runs (share.h).
  *
@@ -14,6 +13,7 @@
 #include "analysis/results/software_rows.h"
 #include "analysis/results/store.h"
 #include "analysis/results/recount.h"
+#include "analysis/results/sums.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
@@ -124,15 +124,24 @@ static const char plan_sql[] =
     "INSERT OR IGNORE INTO temp.claim_line SELECT kind, name, line FROM main.claim WHERE line>0;"
     "INSERT OR IGNORE INTO temp.claim_line SELECT kind, name, line FROM other.claim WHERE line>0;";
 
-/* The ids of runs there and here: those that are taken, and those that both have. */
+/* The runs that are taken, and those that both files have. A run has the same id in both. */
 static const char ids_sql[] =
-    "CREATE TEMP TABLE IF NOT EXISTS id(there INTEGER PRIMARY KEY, here INTEGER, is_new INTEGER);"
+    "CREATE TEMP TABLE IF NOT EXISTS id(run_id INTEGER PRIMARY KEY, is_new INTEGER);"
     "DELETE FROM temp.id;"
-    "INSERT INTO temp.id SELECT r.run_id, coalesce(m.run_id, id_here(r.cell_id, r.seed)), m.run_id "
-    "IS NULL FROM other.run r LEFT JOIN main.run m ON m.cell_id=r.cell_id AND m.seed=r.seed WHERE "
-    "m.run_id IS NOT NULL OR (r.cell_id IN " ASKED_CELLS
+    "INSERT INTO temp.id SELECT r.run_id, m.run_id IS NULL FROM other.run r LEFT JOIN main.run m "
+    "ON m.run_id=r.run_id WHERE m.run_id IS NOT NULL OR (r.cell_id IN " ASKED_CELLS
     " AND r.seed NOT IN (SELECT seed FROM temp.strange)) ORDER BY r.run_id;"
-    "DELETE FROM temp.id WHERE there IN temp.outdated;";
+    "DELETE FROM temp.id WHERE run_id IN temp.outdated;";
+
+/* A migrated run may have no share. Only the totals of its cell then have its latencies. */
+#define UNSHARED_CELLS                                                                             \
+    " WHERE cell_id IN (SELECT cell_id FROM temp.id JOIN other.run USING(run_id) WHERE is_new "    \
+    "AND run_id NOT IN (SELECT run_id FROM other.run_share));"
+static const char totals_sql[] =
+    "REPLACE INTO main.hist SELECT * FROM other.hist" UNSHARED_CELLS
+    "REPLACE INTO main.probe SELECT * FROM other.probe" UNSHARED_CELLS
+    "REPLACE INTO main.check_count SELECT * FROM other.check_count" UNSHARED_CELLS;
+#undef UNSHARED_CELLS
 
 /* Names first: what runs say of themselves are hashes of them. */
 static const char names_sql[] =
@@ -160,22 +169,23 @@ static const char shards_sql[] =
     "h.here=m.shard_id) WHERE m.shard_id IN (SELECT here FROM temp.shard_here);"
     "INSERT OR IGNORE INTO main.shard_plan SELECT h.here, p.scenario_id, p.build_id FROM "
     "other.shard_plan p JOIN temp.shard_here h ON h.there=p.shard_id;"
-    "INSERT INTO main.run_cost SELECT i.here, h.here, k.cpu_ns, k.wall_ns, k.rss_kib FROM temp.id "
-    "i CROSS JOIN other.run_cost k ON k.run_id=i.there LEFT JOIN temp.shard_here h ON "
+    "INSERT INTO main.run_cost SELECT i.run_id, h.here, k.cpu_ns, k.wall_ns, k.rss_kib FROM "
+    "temp.id "
+    "i CROSS JOIN other.run_cost k ON k.run_id=i.run_id LEFT JOIN temp.shard_here h ON "
     "h.there=k.shard_id WHERE i.is_new;"
-    "INSERT OR IGNORE INTO main.recheck SELECT i.here, h.here, q.trace_hash FROM other.recheck q "
-    "JOIN temp.id i ON i.there=q.run_id LEFT JOIN temp.shard_here h ON h.there=q.shard_id;"
-    "INSERT OR IGNORE INTO main.story SELECT i.here, s.ord, s.kind, s.start_ns, s.end_ns, s.who, "
-    "s.whom, s.marked, s.text FROM other.story s JOIN temp.id i ON i.there=s.run_id;"
-    "INSERT OR IGNORE INTO main.recheck SELECT i.here, h.here, o.trace_hash FROM temp.id i CROSS "
-    "JOIN other.run o ON o.run_id=i.there JOIN main.run m ON m.run_id=i.here LEFT JOIN "
-    "other.run_cost k ON k.run_id=i.there LEFT JOIN temp.shard_here h ON h.there=k.shard_id WHERE "
+    "INSERT OR IGNORE INTO main.recheck SELECT i.run_id, h.here, q.trace_hash FROM other.recheck q "
+    "JOIN temp.id i ON i.run_id=q.run_id LEFT JOIN temp.shard_here h ON h.there=q.shard_id;"
+    "INSERT OR IGNORE INTO main.story SELECT i.run_id, s.ord, s.kind, s.start_ns, s.end_ns, s.who, "
+    "s.whom, s.marked, s.text FROM other.story s JOIN temp.id i ON i.run_id=s.run_id;"
+    "INSERT OR IGNORE INTO main.recheck SELECT i.run_id, h.here, o.trace_hash FROM temp.id i CROSS "
+    "JOIN other.run o ON o.run_id=i.run_id JOIN main.run m ON m.run_id=i.run_id LEFT JOIN "
+    "other.run_cost k ON k.run_id=i.run_id LEFT JOIN temp.shard_here h ON h.there=k.shard_id WHERE "
     "NOT i.is_new AND o.trace_hash<>m.trace_hash;"
     /* Two digests from one shard stay nondeterminism, even if the kept run is from another host. */
-    "REPLACE INTO main.recheck SELECT i.here, NULL, iif(q.trace_hash=m.trace_hash, o.trace_hash, "
-    "q.trace_hash) FROM other.recheck q JOIN temp.id i ON i.there=q.run_id JOIN other.run o ON "
-    "o.run_id=i.there JOIN main.run m ON m.run_id=i.here LEFT JOIN other.run_cost k ON "
-    "k.run_id=i.there WHERE NOT i.is_new AND q.trace_hash<>o.trace_hash AND "
+    "REPLACE INTO main.recheck SELECT i.run_id, NULL, iif(q.trace_hash=m.trace_hash, o.trace_hash, "
+    "q.trace_hash) FROM other.recheck q JOIN temp.id i ON i.run_id=q.run_id JOIN other.run o ON "
+    "o.run_id=i.run_id JOIN main.run m ON m.run_id=i.run_id LEFT JOIN other.run_cost k ON "
+    "k.run_id=i.run_id WHERE NOT i.is_new AND q.trace_hash<>o.trace_hash AND "
     "(q.shard_id IS NULL OR q.shard_id=k.shard_id);";
 #undef SAME_SHARD
 
@@ -203,24 +213,13 @@ static bool find_strange(struct results *results, const struct merge *merge, str
     return is_fine;
 }
 
-/* id_here(cell_id, seed) */
-static void find_id(sqlite3_context *context, int count, sqlite3_value **values)
-{
-    ASSERT(count == 2);
-    const char *seed = (const char *)sqlite3_value_text(values[1]);
-    sqlite3_result_int64(context,
-                         results_run_id(sqlite3_user_data(context), sqlite3_value_int64(values[0]),
-                                        strtoull(seed, NULL, 16)));
-}
-
 /* How the rows of runs go over. */
 struct copying {
     struct text sql;
-    bool is_whole; /* all that the other file has are new, and keep their ids */
+    bool is_whole; /* all that the other file has are new */
 };
 
-/* A table with rows of runs, its other columns, and whether it is made the same way there. Most
- * tables are empty, and are not asked for each run. */
+/* A table with rows of runs. Most tables are empty, and are not asked for each run. */
 static bool take_table(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
 {
     struct copying *copying = context;
@@ -236,14 +235,12 @@ static bool take_table(struct results *results, void *context, sqlite3_stmt *row
     }
     /* SQLite copies the rows of a whole table as they are, without looking into them
      * (https://sqlite.org/src/file/src/insert.c, xferOptimization), where the one here is empty. */
-    if (copying->is_whole && sqlite3_column_int(row, 2) != 0) {
-        text_printf(&copying->sql, "INSERT INTO main.\"%1$s\" SELECT * FROM other.\"%1$s\";", name);
-        return true;
-    }
     text_printf(&copying->sql,
-                "INSERT INTO main.\"%1$s\"(run_id%2$s) SELECT i.here%2$s FROM temp.id i CROSS JOIN "
-                "other.\"%1$s\" o ON o.run_id=i.there WHERE i.is_new;",
-                name, (const char *)sqlite3_column_text(row, 1));
+                copying->is_whole
+                    ? "INSERT INTO main.\"%1$s\" SELECT * FROM other.\"%1$s\";"
+                    : "INSERT INTO main.\"%1$s\" SELECT o.* FROM temp.id i CROSS JOIN "
+                      "other.\"%1$s\" o USING(run_id) WHERE i.is_new;",
+                name);
     return true;
 }
 
@@ -251,19 +248,17 @@ static bool take_table(struct results *results, void *context, sqlite3_stmt *row
 static bool copy_runs(struct results *results, struct err *err)
 {
     static const char tables[] =
-        "SELECT m.name, group_concat(iif(i.name='run_id', '', ',\"' || i.name || '\"'), ''), "
-        "EXISTS(SELECT 1 FROM other.sqlite_schema o WHERE o.name=m.name AND o.sql=m.sql) FROM "
-        "main.sqlite_schema m, pragma_table_info(m.name) i WHERE m.type='table' AND m.name NOT IN "
-        "('run_cost','recheck') AND m.name IN (SELECT name FROM other.sqlite_schema) "
-        "GROUP BY m.name HAVING max(i.name='run_id') ORDER BY m.name<>'run', m.name";
+        "SELECT t.name FROM pragma_table_list t, pragma_table_info(t.name, 'main') c WHERE "
+        "t.schema='other' AND t.type='table' AND t.name NOT IN ('run_cost','recheck') AND "
+        "c.name='run_id' ORDER BY t.name<>'run', t.name";
     struct copying copying = {.is_whole = false};
-    int64_t moved = 0;
+    int64_t left_out = 0;
     text_init(&copying.sql);
     bool is_fine = store_integer(results,
                                  "SELECT (SELECT count(*) FROM other.run)-(SELECT count(*) FROM "
-                                 "temp.id WHERE is_new AND here=there)",
-                                 &moved, err);
-    copying.is_whole = moved == 0;
+                                 "temp.id WHERE is_new)",
+                                 &left_out, err);
+    copying.is_whole = left_out == 0;
     is_fine = is_fine && store_walk(results, tables, 0, take_table, &copying, err) &&
               store_execute(results, text_of(&copying.sql), "write", err);
     text_release(&copying.sql);
@@ -273,7 +268,7 @@ static bool copy_runs(struct results *results, struct err *err)
 static bool copy(struct results *results, struct merge *merge, struct err *err)
 {
     static const struct recount_options taken = {
-        .where = "r.run_id IN (SELECT here FROM temp.id WHERE is_new)", .has_calls = true};
+        .where = "r.run_id IN (SELECT run_id FROM temp.id WHERE is_new)", .has_calls = true};
     uint64_t vague = 0;
     int64_t added = 0;
     int64_t there = 0;
@@ -287,6 +282,10 @@ static bool copy(struct results *results, struct merge *merge, struct err *err)
         !episode_rows_merge(results, err) || !recount_add(results, &taken, &vague, err)) {
         return false;
     }
+    if (vague > 0 &&
+        (!sums_flush(results, err) || !store_execute(results, totals_sql, "write", err))) {
+        return false;
+    }
     merge->added = (uint64_t)added;
     merge->known = (uint64_t)there;
     return results_commit(results, err);
@@ -295,52 +294,42 @@ static bool copy(struct results *results, struct merge *merge, struct err *err)
 /* Is there a campaign to be merged? */
 static bool check_there(struct results *results, const char *path, struct err *err)
 {
-    int64_t has_table = 0;
     int64_t asked = 0;
-    if (!store_integer(results, "SELECT count(*) FROM other.sqlite_schema WHERE name='outcome'",
-                       &has_table, err) ||
-        (has_table > 0 &&
-         !store_integer(results, "SELECT count(*) FROM other.outcome", &asked, err))) {
-        return false;
+    return store_integer(results, "SELECT count(*) FROM other.outcome", &asked, err) &&
+           (asked > 0 ||
+            err_input(err, MISTAKE_UNSUPPORTED_RESULTS,
+                      "'%s' cannot be merged: it contains no `squall run` campaign", path));
+}
+
+/* A file that needs a migration is attached as its migrated copy. */
+static bool attach(struct results *results, const char *path, struct err *err)
+{
+    struct results *other = results_open(path, RESULTS_READ, err);
+    sqlite3_stmt *statement =
+        other != NULL ? store_prepare(results, "ATTACH ?1 AS other", err) : NULL;
+    if (statement != NULL) {
+        bind_text(statement, 1, other->is_copy ? "" : path);
     }
-    return asked > 0 ||
-           err_input(
-               err, MISTAKE_UNSUPPORTED_RESULTS,
-               "'%s' cannot be merged: it contains no `squall run` campaign, or was written by "
-               "squall 0.1.0, which did not record the campaign's settings",
-               path);
+    const bool is_fine = statement != NULL && store_finish(results, statement, err) &&
+                         (!other->is_copy || store_copy(results, "other", other->db, err));
+    results_close(other, NULL);
+    return is_fine;
 }
 
 bool merge_add(struct results *results, struct merge *merge, struct err *err)
 {
     ASSERT(merge->is_asked != NULL);
     map_clear(&results->known);
-    if (!results_commit(results, err)) {
-        return false;
-    }
-    sqlite3_stmt *attach = store_prepare(results, "ATTACH ?1 AS other", err);
-    if (attach == NULL) {
-        return false;
-    }
-    if (sqlite3_create_function(results->db, "id_here", 2, SQLITE_UTF8 | SQLITE_DETERMINISTIC,
-                                results, find_id, NULL, NULL) != SQLITE_OK) {
-        return store_fail(results, "use", err);
-    }
-    bind_text(attach, 1, merge->path);
     /* After a failure the handle is closed next, and the other file with it. */
-    return store_finish(results, attach, err) && check_there(results, merge->path, err) &&
-           check_same(results, merge, err) && copy(results, merge, err) &&
-           store_execute(results, "DETACH other", "close", err);
+    return results_commit(results, err) && attach(results, merge->path, err) &&
+           check_there(results, merge->path, err) && check_same(results, merge, err) &&
+           copy(results, merge, err) && store_execute(results, "DETACH other", "close", err);
 }
 
 bool merge_note_seen(struct results *results, uint64_t stamp, struct err *err)
 {
-    char sql[160];
-    snprintf(sql, sizeof(sql),
-             "CREATE TABLE IF NOT EXISTS main.shard_seen(stamp INTEGER PRIMARY KEY) STRICT;"
-             "INSERT OR IGNORE INTO main.shard_seen VALUES(%" PRId64 ")",
-             (int64_t)stamp);
-    return store_begin(results, err) && store_execute(results, sql, "write", err);
+    const struct store_value row = as_integer((int64_t)stamp);
+    return store_put(results, "INSERT OR IGNORE INTO main.shard_seen VALUES(?1)", &row, 1, err);
 }
 
 /* ------------------------------------------------------------------------------------------

@@ -243,6 +243,25 @@ static bool take_integer(void *context, const struct results_row *row)
     return false;
 }
 
+bool results_list_seeds(struct results *results, struct text *list, struct err *err)
+{
+    struct vec found; /* uint64_t */
+    vec_init(&found, sizeof(uint64_t), UINT32_MAX);
+    const bool is_fine = results_seeds(results, "run", &found, err);
+    const uint64_t *seeds = found.items;
+    for (uint32_t first = 0, end = 1; first < found.count; first = end++) {
+        while (end < found.count && seeds[end] == seeds[end - 1] + 1) {
+            end++;
+        }
+        text_printf(list, "%s%" PRIu64, first == 0 ? "" : ",", seeds[first]);
+        if (end - first > 1) {
+            text_printf(list, "..%" PRIu64, seeds[end - 1]);
+        }
+    }
+    vec_release(&found);
+    return is_fine;
+}
+
 bool results_query_integer(struct results *results, const char *sql, int64_t otherwise,
                            int64_t *value, struct err *err)
 {
@@ -333,8 +352,6 @@ static const char *const digest_queries_arms[] = {
 };
 
 /* Likewise, each by itself. */
-static const char *const digest_tables[] = {"gauge", "estimate", "fleet_service", "episode",
-                                            "doubt", "region",   "hop",           "hop_window"};
 static const char *const digest_table_queries[] = {
     "SELECT * FROM gauge ORDER BY run_id,name,node,kind,t_ns",
     "SELECT * FROM estimate ORDER BY run_id,service,method",
@@ -379,9 +396,12 @@ static bool add_row(struct results *results, void *context, sqlite3_stmt *row, s
     return true;
 }
 
+/* It stays when the format changes, so that the same rows keep their digest. */
+constexpr uint64_t DIGEST_START = 2;
+
 bool results_digest(struct results *results, char hex[17], struct err *err)
 {
-    uint64_t digest = (uint64_t)results->version;
+    uint64_t digest = DIGEST_START;
     if (!sums_flush(results, err)) {
         return false;
     }
@@ -392,8 +412,7 @@ bool results_digest(struct results *results, char hex[17], struct err *err)
         }
     }
     int64_t verdicts = 0;
-    if (store_has_table(results, "arm_window") &&
-        !results_query_integer(results, "SELECT count(*) FROM metastability", 0, &verdicts, err)) {
+    if (!results_query_integer(results, "SELECT count(*) FROM metastability", 0, &verdicts, err)) {
         return false;
     }
     for (uint32_t i = 0; verdicts > 0 && i < ARRAY_COUNT(digest_queries_arms); i++) {
@@ -402,9 +421,8 @@ bool results_digest(struct results *results, char hex[17], struct err *err)
             return false;
         }
     }
-    for (uint32_t i = 0; i < ARRAY_COUNT(digest_tables); i++) {
-        if (store_has_table(results, digest_tables[i]) &&
-            !store_walk(results, digest_table_queries[i], 0, add_row, &digest, err)) {
+    for (uint32_t i = 0; i < ARRAY_COUNT(digest_table_queries); i++) {
+        if (!store_walk(results, digest_table_queries[i], 0, add_row, &digest, err)) {
             return false;
         }
     }

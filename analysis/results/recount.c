@@ -116,20 +116,17 @@ bool recount_add(struct results *results, const struct recount_options *options,
                  struct err *err)
 {
     struct recount recount = {.options = options, .vague = vague};
-    /* The names of a cell are read once; runs of a cell lie together but in files of version 1. */
-    const char *order = results->version > 1 ? "" : "ORDER BY r.cell_id";
     struct text sql;
     text_init(&sql);
     vec_init(&recount.names.checks, RESULT_NAME_SIZE, UINT32_MAX);
     vec_init(&recount.names.probes, RESULT_NAME_SIZE, UINT32_MAX);
     vec_init(&recount.names.calls, sizeof(struct result_call), UINT32_MAX);
     result_init(&recount.result);
+    /* The runs of a cell lie together, so its names are read once. */
     text_printf(&sql,
-                store_has_table(results, "run_share")
-                    ? "SELECT r.cell_id, r.seed, r.run_id, s.share FROM main.run r LEFT JOIN "
-                      "main.run_share s USING(run_id) WHERE %s %s"
-                    : "SELECT r.cell_id, r.seed, r.run_id, NULL FROM main.run r WHERE %s %s",
-                options->where, order);
+                "SELECT r.cell_id, r.seed, r.run_id, s.share FROM main.run r LEFT JOIN "
+                "main.run_share s USING(run_id) WHERE %s",
+                options->where);
     const bool is_fine = store_walk(results, text_of(&sql), 0, take_run, &recount, err);
     result_release(&recount.result);
     vec_release(&recount.names.checks);

@@ -11,7 +11,7 @@ struct recount_options {
     bool has_calls;    /* calls are summed up as well */
 };
 
-/* `vague` is increased by the number of runs of an older squall, which have no stored contribution.
+/* `vague` is increased by the number of migrated runs that have no stored contribution.
  * The caller flushes the sums. */
 bool recount_add(struct results *results, const struct recount_options *options, uint64_t *vague,
                  struct err *err);

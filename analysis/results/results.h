@@ -20,7 +20,6 @@
 #include <stdint.h>
 
 #define RESULTS_APPLICATION_ID 0x5351554c /* 'SQUL' */
-#define RESULTS_SCHEMA_VERSION 2          /* of new files; those of 1 stay as they are */
 
 struct results;
 
@@ -29,8 +28,8 @@ enum results_mode {
     RESULTS_APPEND, /* created when absent, else continued */
 };
 
-/* NULL when it fails: not a database, another program's database, a newer schema, truncated or
- * damaged. */
+/* Migrates an earlier format (sim/migrate/migrate.h). NULL when it fails: not a database, another
+ * program's database, a newer format, truncated or damaged. */
 struct results *results_open(const char *path, enum results_mode mode, struct err *err);
 /* The same with RESULTS_APPEND. While another process has locked the file, `on_lock` is asked, up
  * to ten times a second, whether to wait for it; `times`: how often it was asked before. Who opens
@@ -108,7 +107,7 @@ bool results_find_cell(struct results *results, const struct results_identity *i
 bool results_place_cell(struct results *results, const struct results_cell *cell,
                         const struct results_identity *identity, const struct results_found *found,
                         int64_t *cell_id, struct err *err);
-/* Gives an identity to a cell that was stored without one; another `spec` to one that has it. */
+/* Gives an identity to a new cell, or another `spec` to one that has an identity. */
 bool results_identify_cell(struct results *results, int64_t cell_id,
                            const struct results_identity *identity, struct err *err);
 /* Takes away cells that were given up before they had a run. */
@@ -127,9 +126,8 @@ bool results_set_replay(struct results *results, int64_t cell_id, const char *co
 
 /* -------------------------------------------------------------------------------- what came out */
 
-/* A function of both, and of the version of the file: neighbouring seeds of a cell are neighbours
- * in its tables, in files of version 1 anywhere. */
-int64_t results_run_id(const struct results *results, int64_t cell_id, uint64_t seed);
+/* Neighbouring seeds of a cell have neighbouring ids. */
+int64_t results_run_id(int64_t cell_id, uint64_t seed);
 /* What led to the first violation of a run: struct result_moment. Reading gives none for a run that
  * has none. */
 bool results_set_story(struct results *results, int64_t run_id, const struct vec *moments,
@@ -299,15 +297,11 @@ bool results_spread_cost(struct results *results, int64_t shard_id, int64_t cpu_
 
 /* ------------------------------------------------------------------------------------ questions */
 
-/* Files of squall 0.1.0 do not say what was asked. From now on questions to them see `outcome`
- * (file, yaml) and `outcome_cell` all the same, of the scenario that ran last. */
-bool results_know_asked(struct results *results, struct err *err);
-
 struct results_choice {
     uint64_t there;  /* seeds in the file */
     uint64_t chosen; /* of these */
-    uint64_t vague;  /* chosen runs of an older squall: of the latencies and probes of their cells
-                        only the sums over all seeds are known, and stand for them */
+    uint64_t vague;  /* chosen runs without a share (share.h). The latencies and probes of their
+                        whole cells stand for them. */
 };
 /* From now on every question sees the runs of the chosen seeds only, in the tables run, hist, probe
  * and check_count; the file itself is not changed, and no run may be added. */
@@ -353,6 +347,8 @@ bool results_query_runs(struct results *results, const char *sql, const char *co
 /* Appends all seeds of which `table` has a run, in ascending order: uint64_t. "run" are the chosen
  * ones, "main.run" all. */
 bool results_seeds(struct results *results, const char *table, struct vec *seeds, struct err *err);
+/* Appends the chosen seeds as ranges: "1..20,42". */
+bool results_list_seeds(struct results *results, struct text *list, struct err *err);
 /* First column of the first row as a number; *value is `otherwise` when there is no row or it is
  * NULL. */
 bool results_query_integer(struct results *results, const char *sql, int64_t otherwise,

@@ -357,3 +357,5 @@ CREATE TABLE IF NOT EXISTS run_recording(
 -- what each episode of a program has shown, for reuse (episode_rows.h). Never hashed
 CREATE TABLE IF NOT EXISTS episode_record(
   system INTEGER NOT NULL, key INTEGER NOT NULL, build TEXT NOT NULL, record BLOB NOT NULL, UNIQUE(system,key)) STRICT;
+-- the shards that a merge has seen (sim/campaign/freshness.c). Never hashed
+CREATE TABLE IF NOT EXISTS shard_seen(stamp INTEGER PRIMARY KEY) STRICT;

@@ -67,18 +67,8 @@ bool software_rows_merge(struct results *results, struct err *err)
         "INSERT OR IGNORE INTO main.cell_program SELECT * FROM other.cell_program WHERE cell_id IN "
         "(SELECT cell_id FROM main.cell);"
         "INSERT OR IGNORE INTO main.shard_host SELECT h.here, o.name, o.version FROM "
-        "other.shard_host o JOIN temp.shard_here h ON h.there=o.shard_id";
-    static const char images_sql[] = "INSERT OR IGNORE INTO main.cell_image SELECT * FROM "
-                                     "other.cell_image WHERE cell_id IN (SELECT cell_id FROM "
-                                     "main.cell)";
-    int64_t has_tables = 0;
-    int64_t has_images = 0;
-    return store_integer(results,
-                         "SELECT count(*) FROM other.sqlite_schema WHERE name='shard_host'",
-                         &has_tables, err) &&
-           store_integer(results,
-                         "SELECT count(*) FROM other.sqlite_schema WHERE name='cell_image'",
-                         &has_images, err) &&
-           (has_tables == 0 || store_execute(results, sql, "write", err)) &&
-           (has_images == 0 || store_execute(results, images_sql, "write", err));
+        "other.shard_host o JOIN temp.shard_here h ON h.there=o.shard_id;"
+        "INSERT OR IGNORE INTO main.cell_image SELECT * FROM other.cell_image WHERE cell_id IN "
+        "(SELECT cell_id FROM main.cell)";
+    return store_execute(results, sql, "write", err);
 }

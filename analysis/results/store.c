@@ -122,7 +122,7 @@ static sqlite3_stmt *prepare_write(struct results *results, const char *sql, str
     if (results->is_choosing) {
         return store_prepare(results, sql, err);
     }
-    ASSERT(results->mode == RESULTS_APPEND);
+    ASSERT(results->mode == RESULTS_APPEND || results->is_copy);
     if (results->is_broken) {
         err_set(err, ERR_SYSTEM, "cannot write '%s': an earlier write failed", results->path);
         return NULL;
@@ -255,50 +255,12 @@ bool store_walk(struct results *results, const char *sql, int64_t parameter,
     return is_fine;
 }
 
-#define HOP_COLUMNS                                                                                \
-    "connections, failed_connections, bytes_sent, bytes_received, unparsed_bytes, requests, "      \
-    "responses, failures, errors, abandoned, in_flight, in_flight_max, mean_ns, p50_ns, p99_ns"
-
-bool store_stand_in(struct results *results, struct err *err)
+bool store_copy(struct results *results, const char *schema, sqlite3 *from, struct err *err)
 {
-    static const struct {
-        const char *table;
-        const char *columns;
-    } younger[] = {
-        {"doubt", "run_id, ord, invariant, message"},
-        {"unanswered", "run_id, status, n"},
-        {"note", "run_id, ord, kind, node, subject, text, n"},
-        {"region", "run_id, ord, name, offered, attempts, ok, cut_off, up_ns, measured_ns, "
-                   "recovered, recovery_ns, latency"},
-        {"fault_effect", "run_id, ord, name, began, passed, changed, reach"},
-        {"call_count", "cell_id, is_load, caller, callee, runs, measured_us, sent, ok"},
-        {"input", "set_id, kind, path, state"},
-        {"run_input", "run_id, set_id"},
-        {"input_package", "path, state, kind, real_path, package, version"},
-        {"cell_program", "cell_id, ord, name, named, real_path, package, version, other"},
-        {"cell_image", "cell_id, ord, group_name, kind, name, digest"},
-        {"run_boot", "run_id, boot_seed"},
-        {"computation", "run_id, group_name, figure, level, value"},
-        {"run_recording", "run_id, recording"},
-        {"shard_host", "shard_id, name, version"},
-        {"hop", "run_id, ord, is_load, caller, callee, port, protocol, dur_ns, " HOP_COLUMNS},
-        {"hop_window", "run_id, ord, t_ns, dur_ns, " HOP_COLUMNS},
-    };
-    bool is_fine = true;
-    for (uint32_t i = 0; i < ARRAY_COUNT(younger) && is_fine; i++) {
-        char sql[320];
-        snprintf(sql, sizeof(sql), "CREATE TEMP TABLE %s(%s)", younger[i].table,
-                 younger[i].columns);
-        is_fine =
-            store_has_table(results, younger[i].table) || store_execute(results, sql, "open", err);
+    sqlite3_backup *backup = sqlite3_backup_init(results->db, schema, from, "main");
+    if (backup != NULL) {
+        sqlite3_backup_step(backup, -1); /* the next call reports its error */
     }
-    return is_fine;
-}
-
-bool store_has_table(struct results *results, const char *name)
-{
-    int64_t count = 0;
-    char sql[128];
-    snprintf(sql, sizeof(sql), "SELECT count(*) FROM sqlite_schema WHERE name='%s'", name);
-    return store_integer(results, sql, &count, NULL) && count > 0;
+    return (backup != NULL && sqlite3_backup_finish(backup) == SQLITE_OK) ||
+           store_fail(results, "make a temporary copy of", err);
 }

@@ -45,7 +45,6 @@ struct results {
     sqlite3 *db;
     char *path;
     enum results_mode mode;
-    int64_t version;       /* of the file, up to RESULTS_SCHEMA_VERSION */
     struct vec statements; /* struct store_statement, prepared when first needed */
     struct store_question questions[QUESTIONS_KEPT];
     uint32_t next_question;                        /* the cache slot to replace next */
@@ -60,6 +59,7 @@ struct results {
     bool (*on_lock)(uint64_t times); /* called when the file is locked, or NULL */
     uint64_t locked;                 /* number of calls to on_lock */
     bool is_hasty;                   /* do not wait for a lock */
+    bool is_copy;                    /* see store_use_copy */
     bool in_transaction;
     bool is_broken;
     bool is_choosing; /* writes go to temporary tables (choose.c) */
@@ -84,10 +84,10 @@ bool store_walk(struct results *results, const char *sql, int64_t parameter,
                 bool (*on_row)(struct results *results, void *context, sqlite3_stmt *row,
                                struct err *err),
                 void *context, struct err *err);
-bool store_has_table(struct results *results, const char *name);
-/* Gives the connection empty substitutes for the commonly queried tables that a file of an older
- * squall lacks. */
-bool store_stand_in(struct results *results, struct err *err);
+/* Copies another connection's database into the empty `schema`. */
+bool store_copy(struct results *results, const char *schema, sqlite3 *from, struct err *err);
+/* Lets a reader continue with a temporary copy of its file, which may be changed. */
+bool store_use_copy(struct results *results, struct err *err);
 
 /* Releases the cached queries. Call it before closing the connection. */
 void store_forget_questions(struct results *results);

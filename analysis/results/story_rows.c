@@ -48,9 +48,6 @@ bool results_read_story(struct results *results, int64_t run_id, struct vec *mom
                         struct err *err)
 {
     vec_clear(moments);
-    if (!store_has_table(results, "story")) {
-        return true; /* of an older squall */
-    }
     return results_query_id(
         results,
         "SELECT kind, start_ns, end_ns, who, whom, marked, text FROM story WHERE "

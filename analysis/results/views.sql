@@ -1,6 +1,5 @@
 -- SPDX-License-Identifier: GPL-3.0-or-later
 -- Views: built-in SQL functions only (sqlite3, datasette, DuckDB)
-DROP VIEW IF EXISTS v_cell;
 CREATE VIEW IF NOT EXISTS v_cell AS
 WITH a AS (SELECT cell_id, count(*) runs, sum(verdict='pass') pass, sum(verdict='fail') fail,
                   sum(verdict='unknown') unknown, sum(verdict='error') error, sum(metastable) metastable,
@@ -19,7 +18,6 @@ SELECT c.label, c.replicas, a.*,
        r.struck, r.never_recovered          -- recovery_s is the mean of the others
 FROM a JOIN r USING(cell_id) JOIN cell c USING(cell_id);
   -- Wilson 95 % interval of P(fail), no extension needed. n: the runs, or the effective number of shared boots
-DROP VIEW IF EXISTS v_failure_rate;
 CREATE VIEW IF NOT EXISTS v_failure_rate AS
 WITH b AS (SELECT cell_id, count(*) size FROM run_boot JOIN run USING(run_id) GROUP BY cell_id, boot_seed),
      e AS (SELECT cell_id, 1.0*sum(size)*sum(size)/sum(size*size) n FROM b GROUP BY cell_id),
@@ -29,14 +27,12 @@ SELECT label, replicas, runs, fail, p,
        (p + 3.8416/(2*n) - 1.96*sqrt(p*(1-p)/n + 3.8416/(4.0*n*n)))/(1+3.8416/n) lo95,
        (p + 3.8416/(2*n) + 1.96*sqrt(p*(1-p)/n + 3.8416/(4.0*n*n)))/(1+3.8416/n) hi95
 FROM c;
-DROP VIEW IF EXISTS v_failure;
 CREATE VIEW IF NOT EXISTS v_failure AS
 SELECT s.name scenario, c.label cell, r.seed, r.verdict, r.reason, v.message, v.sim_ns/1e9 at_s, v.event_no, r.events,
        coalesce(p.command,'squall replay '||s.name||' --cell '''||c.label||'''')||' --seed '||r.seed AS replay
 FROM run r JOIN cell c USING(cell_id) JOIN scenario s USING(scenario_id)
 LEFT JOIN cell_replay p USING(cell_id) LEFT JOIN violation v ON v.run_id=r.run_id AND v.ord=0
 WHERE r.verdict<>'pass' ORDER BY r.events;       -- shortest first: easiest to read
-DROP VIEW IF EXISTS v_metastability;
 CREATE VIEW IF NOT EXISTS v_metastability AS
 SELECT c.label, count(*) runs, sum(m.verdict='stable') stable, sum(m.verdict='metastable') metastable,
        sum(m.verdict='unstable') unstable, sum(m.verdict='permanent') permanent, sum(m.verdict='undecided') undecided,

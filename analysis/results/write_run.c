@@ -20,12 +20,10 @@
 /* Rows lie in the order of ids, and what is written or read together should lie together: a million
  * runs all over the file would cost a page of each table for each. So 2^32 neighbouring seeds have
  * ids one after the other, from a hash on. */
-int64_t results_run_id(const struct results *results, int64_t cell_id, uint64_t seed)
+int64_t results_run_id(int64_t cell_id, uint64_t seed)
 {
-    const bool is_near = results->version > 1;
-    const uint64_t words[2] = {(uint64_t)cell_id, is_near ? seed >> 32 : seed};
-    const uint64_t hash = hash_bytes(words, sizeof(words)) >> 1;
-    const uint64_t id = is_near ? (hash + (uint32_t)seed) & INT64_MAX : hash;
+    const uint64_t words[2] = {(uint64_t)cell_id, seed >> 32};
+    const uint64_t id = ((hash_bytes(words, sizeof(words)) >> 1) + (uint32_t)seed) & INT64_MAX;
     return id == 0 ? 1 : (int64_t)id;
 }
 
@@ -55,7 +53,7 @@ static bool look_up(struct results *results, int64_t first, uint64_t *has, struc
 bool results_has_run(struct results *results, int64_t cell_id, uint64_t seed, bool *has,
                      struct err *err)
 {
-    const uint64_t run_id = (uint64_t)results_run_id(results, cell_id, seed);
+    const uint64_t run_id = (uint64_t)results_run_id(cell_id, seed);
     const uint64_t *known = map_find(&results->known, run_id / 64);
     uint64_t runs = 0;
     if (known != NULL) {
@@ -456,7 +454,7 @@ bool results_add_run(struct results *results, int64_t cell_id, const struct run_
     if (has) {
         return true;
     }
-    int64_t run_id = results_run_id(results, cell_id, result->seed);
+    int64_t run_id = results_run_id(cell_id, result->seed);
     uint32_t ord = 0;
     if (!add_run_row(results, run_id, cell_id, result, err) ||
         !add_violations(results, run_id, result, false, &ord, err) ||
@@ -489,7 +487,7 @@ bool results_add_recheck(struct results *results, int64_t cell_id, uint64_t seed
 {
     char hex[17];
     snprintf(hex, sizeof(hex), "%016" PRIx64, digest);
-    const struct store_value row[] = {as_integer(results_run_id(results, cell_id, seed)),
+    const struct store_value row[] = {as_integer(results_run_id(cell_id, seed)),
                                       as_optional(shard_id == 0 ? -1 : shard_id), as_text(hex)};
     return store_put(results, "INSERT INTO recheck VALUES(?1,?2,?3) ON CONFLICT DO NOTHING", row,
                      ARRAY_COUNT(row), err);
@@ -498,7 +496,7 @@ bool results_add_recheck(struct results *results, int64_t cell_id, uint64_t seed
 bool results_set_metastable(struct results *results, int64_t cell_id, uint64_t seed,
                             bool is_metastable, struct err *err)
 {
-    const struct store_value row[] = {as_integer(results_run_id(results, cell_id, seed)),
+    const struct store_value row[] = {as_integer(results_run_id(cell_id, seed)),
                                       as_integer(is_metastable)};
     return store_put(results, "UPDATE run SET metastable=?2 WHERE run_id=?1", row, ARRAY_COUNT(row),
                      err);

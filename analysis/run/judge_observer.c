@@ -216,51 +216,6 @@ static void on_dropped(void *context, uint32_t load, sq_time now)
     }
 }
 
-/* Does `knownDefects` have a pattern that matches only the released form of the signature? */
-static bool lists_released_form(const struct run_spec *spec, const struct signature *signature)
-{
-    for (uint32_t i = 0; i < spec->known_count; i++) {
-        const struct spec_known *known = &spec->known[i];
-        if ((known->signature != NULL && signature_matches(known->signature, signature->released) &&
-             !signature_matches(known->signature, signature->text)) ||
-            (signature_is_consequence(known, signature->released) &&
-             !signature_is_consequence(known, signature->text))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A sanitizer's report precedes the exit that it causes, and only the exit has a released form. */
-static void withdraw_violation(struct vec *violations, const struct signature *signature)
-{
-    struct result_violation *items = violations->items;
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < violations->count; i++) {
-        if (strcmp(items[i].signature.text, signature->text) != 0 ||
-            items[i].signature.released[0] != '\0') {
-            items[count++] = items[i];
-        }
-    }
-    violations->count = count;
-}
-
-/* A failure keeps its released signature in a scenario that lists it. Everything that reads the
- * results then agrees with the scenario. */
-static void choose_signature(struct judge *judge, struct judge_finding *finding, const char *alias)
-{
-    if (finding->signature.released[0] == '\0' ||
-        !lists_released_form(judge->run.spec, &finding->signature)) {
-        return;
-    }
-    struct judge_finding released = *finding;
-    memcpy(released.signature.text, finding->signature.released, SIGNATURE_SIZE);
-    if (judge_is_accepted(judge, &released, alias) || !judge_is_accepted(judge, finding, alias)) {
-        withdraw_violation(&judge->violations, &finding->signature);
-        *finding = released;
-    }
-}
-
 static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
                       const char *text)
 {
@@ -275,9 +230,8 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
     const char *alias = check_is_model_death(name) ? NULL : check_table[CHECK_model_always].name;
     const struct signature *given =
         judge->signature_source != NULL ? *judge->signature_source : NULL;
-    struct judge_finding finding = {cut, &place, text,
-                                    given != NULL ? *given : signature_of_stored(cut, text)};
-    choose_signature(judge, &finding, alias);
+    const struct judge_finding finding = {cut, &place, text,
+                                          given != NULL ? *given : signature_of_foreign(cut, text)};
     const bool is_known = judge_is_accepted(judge, &finding, alias);
     if (is_known) {
         known_crashes_on_violation(&judge->known_crashes, &place);

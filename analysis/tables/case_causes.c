@@ -14,7 +14,6 @@
  * calling db2. The peer differs, so that case gets its own sentence. */
 #include "analysis/tables/case_causes.h"
 
-#include "analysis/tables/cause_stored.h"
 #include "analysis/tables/outage_review.h"
 #include "analysis/tables/tabling.h"
 #include "sim/base/color_codes.h"
@@ -57,7 +56,7 @@ enum field {
 };
 
 /* clang-format off */
-/* The columns from FORM on, for the note `c`. They are NULL in older results. */
+/* The columns from FORM on, for the note `c`. */
 #define FIELD_SQL(name) \
     "(SELECT f.text FROM note f WHERE f.run_id=c.run_id AND f.kind='" NOTE_FIELD_WORD "' " \
     "AND f.node=c.node AND f.subject=c.subject||' " name "')"
@@ -99,9 +98,7 @@ static const char *key_of(struct arena *arena, const struct results_value *in)
 {
     static const enum field compared[] = {SERVICE, KIND, SIGNATURE, FORM,  PEER,
                                           PORT,    CALL, ERROR,     EXTENT};
-    const bool has_only_sentence =
-        in[FORM].type == RESULTS_NULL && in[SIGNATURE].type == RESULTS_NULL;
-    const char *key = has_only_sentence ? cause_stored_key(arena, in[TEXT].text) : "";
+    const char *key = "";
     for (uint32_t i = 0; i < ARRAY_COUNT(compared); i++) {
         key = arena_printf(arena, "%s\n%s", key, in[compared[i]].text);
     }

@@ -159,20 +159,15 @@ static bool on_choice(void *context, const struct results_row *row)
     return true;
 }
 
-/* Adds the estimator that `auto` chose, and why. Files of older releases do not record this. */
+/* Adds the estimator that `auto` chose, and why. */
 static bool add_choices(struct page *page, struct err *err)
 {
-    int64_t has_table = 0;
-    return results_query_integer(page->data->results,
-                                 "SELECT count(*) FROM sqlite_master WHERE name='fleet_estimator'",
-                                 0, &has_table, err) &&
-           (has_table == 0 ||
-            page_ask(
-                page,
-                "SELECT min(e.method), count(DISTINCT f.cell_id), f.why FROM fleet_estimator f "
-                "JOIN run r USING(cell_id) JOIN estimate e USING(run_id) WHERE f.cell_id IN %s AND "
-                "f.why<>'' GROUP BY f.why ORDER BY f.why",
-                on_choice, err));
+    return page_ask(
+        page,
+        "SELECT min(e.method), count(DISTINCT f.cell_id), f.why FROM fleet_estimator f "
+        "JOIN run r USING(cell_id) JOIN estimate e USING(run_id) WHERE f.cell_id IN %s AND "
+        "f.why<>'' GROUP BY f.why ORDER BY f.why",
+        on_choice, err);
 }
 
 static void add_loss(struct page *page, const struct fleet_point *point)

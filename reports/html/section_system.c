@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Report section: the topology diagram with the measured calls. Results files of older versions
- * have no measured calls, so their diagram has no numbers. */
+ * Report section: the topology diagram with the measured calls. Without them it has no numbers. */
 #include "reports/html/page.h"
 #include "reports/html/system.h"
 
@@ -22,19 +21,18 @@ static bool on_call(void *context, const struct results_row *row)
 
 static bool count_calls(struct page *page, struct system *system, bool *is_known, struct err *err)
 {
-    int64_t has_table = 0;
-    if (!results_query_integer(page->data->results,
-                               "SELECT count(*) FROM sqlite_schema WHERE name='call_count'", 0,
-                               &has_table, err)) {
+    int64_t has_rows = 0;
+    if (!results_query_integer(page->data->results, "SELECT EXISTS(SELECT 1 FROM call_count)", 0,
+                               &has_rows, err)) {
         return false;
     }
-    *is_known = has_table > 0;
+    *is_known = has_rows != 0;
     const char *sql = arena_printf(page->arena,
                                    "SELECT is_load, caller, callee, sum(sent), "
                                    "sum(measured_us) / 1e6 FROM call_count WHERE cell_id IN %s "
                                    "GROUP BY is_load, caller, callee",
                                    page->cell_ids);
-    return has_table == 0 || results_query(page->data->results, sql, NULL, 0, on_call, system, err);
+    return results_query(page->data->results, sql, NULL, 0, on_call, system, err);
 }
 
 struct hops {

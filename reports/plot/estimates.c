@@ -348,12 +348,8 @@ static bool on_machines(void *context, const struct results_row *row)
 
 static bool has_fleets(struct report_data *data, int64_t *count, struct err *err)
 {
-    *count = 0;
-    return results_query_integer(data->results,
-                                 "SELECT count(*) FROM sqlite_master WHERE name='fleet_service'", 0,
-                                 count, err) &&
-           (*count == 0 || results_query_integer(
-                               data->results, "SELECT count(*) FROM fleet_service", 0, count, err));
+    return results_query_integer(data->results, "SELECT count(*) FROM fleet_service", 0, count,
+                                 err);
 }
 
 static void place_cells(struct loading *loading)

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Cells are found by the values of their parameters, since the file may hold points of another
- * range as well: they were run by the same scenario and build, but are not asked for now. Files of
- * an older squall have no such tables. */
+ * range as well: they were run by the same scenario and build, but are not asked for now. */
 #include "reports/plot/experiment.h"
 
 #include "analysis/figures/tally_load.h"
@@ -12,16 +11,6 @@
 #include <string.h>
 
 #define POINTS_MAX 100000
-
-static bool has_tables(struct report_data *data, bool *has, struct err *err)
-{
-    int64_t count = 0;
-    bool is_fine = results_query_integer(
-        data->results, "SELECT count(*) FROM sqlite_schema WHERE name='experiment_value'", 0,
-        &count, err);
-    *has = count > 0;
-    return is_fine;
-}
 
 const char *report_axis_title(struct report_data *data, const struct report_axis *axis)
 {
@@ -35,11 +24,8 @@ const char *report_axis_title(struct report_data *data, const struct report_axis
 bool report_has_experiment(struct report_data *data, bool *has, struct err *err)
 {
     int64_t count = 0;
-    bool is_fine = has_tables(data, has, err);
-    if (is_fine && *has) {
-        is_fine =
-            results_query_integer(data->results, "SELECT count(*) FROM experiment", 0, &count, err);
-    }
+    const bool is_fine =
+        results_query_integer(data->results, "SELECT count(*) FROM experiment", 0, &count, err);
     *has = count > 0;
     return is_fine;
 }
@@ -124,14 +110,7 @@ bool report_experiment_load(struct report_experiment *experiment, struct report_
     static const char point_sql[] =
         "SELECT series, x, y, low, high, note FROM experiment_value WHERE kind=?1 ORDER BY ord";
     *experiment = (struct report_experiment){.data = data, .kind = kind, .theory = ""};
-    bool has = false;
     int64_t count = 0;
-    if (!has_tables(data, &has, err)) {
-        return false;
-    }
-    if (!has) {
-        return true;
-    }
     struct results *results = data->results;
     if (!results_query(results, experiment_sql, &kind, 1, on_experiment, experiment, err) ||
         !results_query(results, axis_sql, &kind, 1, on_axis, experiment, err) ||

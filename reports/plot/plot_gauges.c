@@ -286,15 +286,9 @@ static bool draw(struct plot_context *context, const struct report_cell *cell,
 bool plot_gauges(struct plot_context *context, struct err *err)
 {
     struct report_data *data = context->data;
-    int64_t count = 0;
-    if (!results_query_integer(data->results,
-                               "SELECT count(*) FROM sqlite_master WHERE name = 'gauge'", 0, &count,
-                               err)) {
-        return false;
-    }
     const char *seed = plot_common_seed(data);
     uint32_t drawn = 0;
-    for (uint32_t i = 0; i < data->cell_count && count > 0; i++) {
+    for (uint32_t i = 0; i < data->cell_count; i++) {
         const struct report_cell *cell = &data->cells[i];
         const struct report_run *run = seed == NULL ? NULL : plot_run_of(cell, seed);
         if (run == NULL && cell->kept_count > 0) {

@@ -160,23 +160,12 @@ static bool draw(struct plot_context *context, const struct chart_kind *kind,
     return is_fine;
 }
 
-/* The oldest results have no gauges. */
-static bool count_gauge_tables(const struct report_data *data, int64_t *count, struct err *err)
-{
-    return results_query_integer(
-        data->results, "SELECT count(*) FROM sqlite_master WHERE name = 'gauge'", 0, count, err);
-}
-
 static bool draw_all(struct plot_context *context, const struct chart_kind *kind, struct err *err)
 {
     struct report_data *data = context->data;
-    int64_t tables = 0;
-    if (!count_gauge_tables(data, &tables, err)) {
-        return false;
-    }
     const char *seed = plot_common_seed(data);
     const uint32_t before = context->figures.count;
-    for (uint32_t i = 0; i < data->cell_count && tables > 0; i++) {
+    for (uint32_t i = 0; i < data->cell_count; i++) {
         const struct report_cell *cell = &data->cells[i];
         const struct report_run *run = seed == NULL ? NULL : plot_run_of(cell, seed);
         run = run == NULL && cell->kept_count > 0 ? &cell->kept[0] : run;
@@ -277,12 +266,8 @@ bool plot_loop(struct plot_context *context, struct err *err)
         "*' LIMIT 1";
     struct report_data *data = context->data;
     const uint32_t count_max = context->figures.count + FIGURES_MAX;
-    int64_t tables = 0;
-    if (data->has_arms && !count_gauge_tables(data, &tables, err)) {
-        return false;
-    }
-    for (uint32_t i = 0; tables > 0 && i < data->cell_count && context->figures.count < count_max;
-         i++) {
+    for (uint32_t i = 0;
+         data->has_arms && i < data->cell_count && context->figures.count < count_max; i++) {
         const struct report_cell *cell = &data->cells[i];
         struct loop_chart chart = {.arena = &data->arena};
         for (uint32_t k = 0; k < cell->kept_count && chart.kind.gauge == NULL; k++) {

@@ -70,10 +70,10 @@ static bool may_be_partial(const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct sq_model *model = spec->groups[i].model;
-        if (model == NULL || !spec_says_names(model)) {
+        if (model == NULL || model->names == NULL) {
             return true;
         }
-        for (uint32_t k = 0; k < spec_name_count(model); k++) {
+        for (uint32_t k = 0; k < model->name_count; k++) {
             if (strcmp(model->names[k].name, "harvest") == 0) {
                 return true;
             }

@@ -50,9 +50,7 @@ static struct signature finish(struct draft *draft)
     size_t length = draft->length;
     if (length >= SIGNATURE_SIZE) {
         length = SIGNATURE_SIZE - 1;
-        while (length > 0 && ((unsigned char)draft->text[length] & 0xc0) == 0x80) {
-            length--;
-        }
+        length = text_boundary(draft->text, length);
     }
     memcpy(signature.text, draft->text, length);
     return signature;
@@ -160,7 +158,7 @@ static const char *skip_timestamp(const char *line)
     return line;
 }
 
-static struct signature sign_program(const struct signature_program *program, const char *error)
+struct signature signature_of_program(const struct signature_program *program)
 {
     struct draft draft = {.length = 0};
     char status[32];
@@ -170,7 +168,7 @@ static struct signature sign_program(const struct signature_program *program, co
         add(&draft, status);
     }
     add_normalized(&draft, program->phrase != NULL ? program->phrase : "");
-    const char *line = error != NULL ? error : "";
+    const char *line = program->error != NULL ? program->error : "";
     /* A program explains its exit or abort. Another signal interrupts it after any line. */
     if (*line == '\0' && program->last_line != NULL &&
         (program->has_exited || program->has_aborted)) {
@@ -182,17 +180,6 @@ static struct signature sign_program(const struct signature_program *program, co
         add_normalized(&draft, line);
     }
     return finish(&draft);
-}
-
-struct signature signature_of_program(const struct signature_program *program)
-{
-    const struct signature released = sign_program(program, program->error);
-    if (program->uncaught == NULL) {
-        return released;
-    }
-    struct signature signature = sign_program(program, program->uncaught);
-    memcpy(signature.released, released.text, sizeof(signature.released));
-    return signature;
 }
 
 struct signature signature_of_command(const char *check, const struct signature_command *command)

@@ -27,7 +27,6 @@
 
 struct signature {
     char text[SIGNATURE_SIZE];
-    char released[SIGNATURE_SIZE]; /* what earlier releases gave for this failure; "": `text` */
 };
 
 /* A crash or exit of a model or plugin. Texts that are unknown or do not apply are NULL. */
@@ -49,7 +48,6 @@ struct signature_program {
     const char *phrase;    /* from signature_phrases.h; it follows the exit status */
     const char *error;     /* the log line that explains the end, or NULL */
     const char *last_line; /* of the log, or NULL */
-    const char *uncaught;  /* a runtime's error, which earlier releases did not find, or NULL */
 };
 
 /* A test command that has failed. */

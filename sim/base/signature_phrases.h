@@ -19,7 +19,9 @@
 #define PHRASE_NO_FILE     "cannot create '%.255s' on the disk: %s"
 
 #define PHRASE_ENDLESS_LOOP "hangs in an endless loop"
-#define PHRASE_EVERY_START  " at every start"
+#define PHRASE_WATCHDOG                                                                            \
+    "watchdog reset the node, although no fault had been active since its host booted"
+#define PHRASE_EVERY_START " at every start"
 
 #define PHRASE_ENDED_EARLY      "ended before all nodes were ready"
 #define PHRASE_NOT_READY        "was not ready after %.32s (readyTimeout): %s"

@@ -344,8 +344,8 @@ static bool tell_stored(struct campaign *campaign, uint32_t cell, uint64_t seed_
     if (source == NULL) {
         return true;
     }
-    const int64_t run_id = results_run_id(campaign->results, campaign->outcome->cell_ids[cell],
-                                          plan_seed(campaign->plan, seed_index));
+    const int64_t run_id =
+        results_run_id(campaign->outcome->cell_ids[cell], plan_seed(campaign->plan, seed_index));
     struct stored stored = {METASTABILITY_NONE, ARM_OUTCOME_COUNT};
     if (!results_query_id(campaign->results, sql, run_id, on_stored, &stored, campaign->err)) {
         return false;
@@ -431,7 +431,7 @@ static bool add_recording(struct campaign *campaign, const struct run_spec *spec
     struct vec kept;
     vec_init(&kept, 1, UINT32_MAX);
     recordings_pack(spec, result, &kept);
-    const int64_t run_id = results_run_id(campaign->results, cell_id, result->seed);
+    const int64_t run_id = results_run_id(cell_id, result->seed);
     const bool is_added = recording_rows_add(campaign->results, run_id, &kept, campaign->err);
     vec_release(&kept);
     return is_added;
@@ -491,13 +491,11 @@ static void on_delivery(void *context, const struct delivery *delivery)
     bool is_fine = *has_asks &&
                    results_add_run(campaign->results, cell_id, &stored, &cost, NULL, campaign->err);
     if (is_fine && spec_shares_boots(spec)) {
-        is_fine = boot_rows_add(campaign->results,
-                                results_run_id(campaign->results, cell_id, result->seed),
+        is_fine = boot_rows_add(campaign->results, results_run_id(cell_id, result->seed),
                                 spec_boot_seed(spec, result->seed), campaign->err);
     }
     if (is_fine && result->moments.count > 0) {
-        is_fine = results_set_story(campaign->results,
-                                    results_run_id(campaign->results, cell_id, result->seed),
+        is_fine = results_set_story(campaign->results, results_run_id(cell_id, result->seed),
                                     &result->moments, campaign->err);
     }
     if (is_fine && result->recording.count > 0) {

@@ -478,32 +478,24 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
         "SELECT b.version, (SELECT engine FROM cell_identity i WHERE i.cell_id=c.cell_id) FROM run "
         "JOIN cell c USING(cell_id) JOIN build b ON b.build_id IN (c.build_id, (SELECT build_id "
         "FROM run_cost k JOIN shard_plan USING(shard_id) WHERE k.run_id=run.run_id))" OF_RUN;
-    /* The earliest results have neither `cell_identity` nor `shard_plan`. */
-    static const char early_build_sql[] =
-        "SELECT version, 0 FROM run JOIN cell USING(cell_id) JOIN build USING(build_id)" OF_RUN;
     static const char code_sql[] = "SELECT code FROM run JOIN cell_identity USING(cell_id)" OF_RUN;
 #undef OF_RUN
     const char *const parameters[] = {arena_printf(arena, "%" PRId64, run_id)};
     struct search search = {.spec = spec, .arena = arena, .differences = differences};
-    int64_t has_identities = 0;
     search.directory = software_directory(spec, arena);
     vec_init(&search.files, sizeof(struct stored_file), UINT32_MAX);
     vec_init(&search.programs, sizeof(struct named_program), UINT32_MAX);
     map_init(&search.hashes);
     programs_list(spec, &search.programs, arena);
-    bool is_fine = results_query_integer(
-        results, "SELECT count(*) FROM sqlite_schema WHERE name='cell_identity'", 0,
-        &has_identities, err);
-    is_fine = is_fine && results_query(results, has_identities != 0 ? build_sql : early_build_sql,
-                                       parameters, 1, compare_build, &search, err);
+    bool is_fine = results_query(results, build_sql, parameters, 1, compare_build, &search, err);
     for (uint32_t i = 0; i < ARRAY_COUNT(queries) && is_fine; i++) {
         is_fine =
             results_query(results, queries[i].sql, parameters, 1, queries[i].on_row, &search, err);
     }
     compare_files(&search);
     is_fine = is_fine && differences_find_images(results, run_id, spec, arena, differences, err);
-    is_fine = is_fine && (has_identities == 0 || results_query(results, code_sql, parameters, 1,
-                                                               compare_code, &search, err));
+    is_fine =
+        is_fine && results_query(results, code_sql, parameters, 1, compare_code, &search, err);
     finish(differences);
     map_release(&search.hashes);
     vec_release(&search.programs);

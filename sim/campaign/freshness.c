@@ -57,14 +57,6 @@ static bool add_row(void *context, const struct results_row *row)
     return true;
 }
 
-static bool has_table(struct results *results, const char *name)
-{
-    uint64_t found = 0;
-    return results_query(results, "SELECT name FROM main.sqlite_schema WHERE name=?1", &name, 1,
-                         add_row, &found, NULL) &&
-           found != 0;
-}
-
 static bool take_invocation(void *context, const struct results_row *row)
 {
     struct stamp *stamp = context;
@@ -92,11 +84,9 @@ static bool read_stamp(struct stamp *stamp, struct results *results, struct err 
         "FROM main.shard JOIN main.shard_plan USING(shard_id)) SELECT (SELECT id FROM plan ORDER "
         "BY shard_id DESC LIMIT 1)<>(SELECT id FROM plan WHERE exit_code IS NOT NULL ORDER BY "
         "shard_id DESC LIMIT 1)";
-    const bool has_campaign = has_table(results, "outcome");
     int64_t is_unfinished = 0;
-    if ((has_campaign &&
-         (!results_query(results, campaign_sql, NULL, 0, add_row, &stamp->campaign, err) ||
-          !results_query_integer(results, unfinished_sql, 0, &is_unfinished, err))) ||
+    if (!results_query(results, campaign_sql, NULL, 0, add_row, &stamp->campaign, err) ||
+        !results_query_integer(results, unfinished_sql, 0, &is_unfinished, err) ||
         !results_query(results, runs_sql, NULL, 0, add_row, &stamp->content, err) ||
         !results_query(results, invocation_sql, NULL, 0, take_invocation, stamp, err)) {
         return false;
@@ -174,11 +164,13 @@ bool freshness_is_newer(const struct stamp *shard, bool is_sibling, struct resul
 {
     /* A rerun that adds nothing to the same campaign does not make it stale. */
     const bool is_same = shard->campaign == own->campaign && shard->campaign != 0;
-    const bool has_records = has_table(results, "shard_seen");
-    if (has_records && is_recorded(results, is_same ? shard->content : shard->invocation)) {
+    if (is_recorded(results, is_same ? shard->content : shard->invocation)) {
         return false;
     }
-    if ((has_records && is_sibling) || shard->started_at[0] == '\0') {
+    int64_t is_merged = 0;
+    (void)results_query_integer(results, "SELECT EXISTS(SELECT 1 FROM main.shard_seen)", 0,
+                                &is_merged, NULL); /* without records, the times decide */
+    if ((is_merged != 0 && is_sibling) || shard->started_at[0] == '\0') {
         return true;
     }
     const int order = strcmp(shard->started_at, own->started_at);

@@ -22,9 +22,8 @@
  *
  * `spec` is the current build's normalisation, and a new scenario key changes the text of all
  * scenarios. The first campaign of another build therefore parses the stored scenarios again, like
- * user input: a missing key gets its default, and a former default is explicit in them. Results of
- * format version 1 from before this table (commit 12339da) are read in the same way. They have no
- * code hash, so their library versions are used, and their engine number is 1. reuse_check.h
+ * user input: a missing key gets its default, and a former default is explicit in them.
+ * reuse_check.h
  * verifies the reuse by repeating some of the runs. */
 #include "sim/campaign/identity.h"
 
@@ -57,7 +56,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ENGINE_UNNUMBERED 1 /* engine number of results without identities */
+#define ENGINE_UNNUMBERED 1 /* of an estimate, which needs no engine */
 #define JUDGE_UNNUMBERED  1
 #define POINT_AXES_MAX    16
 
@@ -496,8 +495,6 @@ struct stored {
     int64_t scenario_id;
     const char *yaml; /* NULL: that of the row before */
     const char *label;
-    const char *models;
-    bool has_identity;
 };
 
 struct reading {
@@ -520,40 +517,9 @@ static bool on_cell(void *context, const struct results_row *row)
         .scenario_id = values[1].integer,
         .yaml = is_next ? NULL : arena_strdup(&reading->arena, values[2].text),
         .label = arena_strdup(&reading->arena, values[3].text),
-        .models = arena_strdup(&reading->arena, values[4].text),
-        .has_identity = values[5].integer != 0,
     };
     vec_append(&reading->rows, &stored);
     return true;
-}
-
-/* Did the build have these versions of the models? */
-static bool has_versions(const char *models, const struct run_spec *spec)
-{
-    bool has_all = true;
-    struct text entry;
-    text_init(&entry);
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        text_clear(&entry);
-        text_add_json(&entry, spec->groups[i].model->name);
-        text_add(&entry, ": ");
-        text_add_json(&entry, spec->groups[i].model->version);
-        has_all = has_all && strstr(models, text_of(&entry)) != NULL;
-    }
-    text_release(&entry);
-    return has_all;
-}
-
-static bool keep_identity(struct reading *reading, const struct stored *stored,
-                          const struct cell *cell, const struct results_identity *identity)
-{
-    if (!stored->has_identity && !has_versions(stored->models, &cell->spec)) {
-        return true;
-    }
-    struct results_identity found = *identity;
-    found.engine = ENGINE_UNNUMBERED;
-    found.judge = JUDGE_UNNUMBERED;
-    return results_identify_cell(reading->results, stored->cell_id, &found, reading->err);
 }
 
 /* Builds the plan of a stored scenario. Returns false if this build cannot read it. */
@@ -606,8 +572,9 @@ static bool read_point(struct reading *reading, const struct stored *stored, con
     if (point.count == 0 || !build_stored(reading, yaml, &options, &scenario, &plan)) {
         return true;
     }
-    const bool is_fine = plan.cell_count != 1 ||
-                         keep_identity(reading, stored, &plan.cells[0], identity_of_plan(&plan));
+    const bool is_fine =
+        plan.cell_count != 1 || results_identify_cell(reading->results, stored->cell_id,
+                                                      identity_of_plan(&plan), reading->err);
     plan_release(&plan);
     scenario_free(scenario);
     return is_fine;
@@ -630,9 +597,9 @@ static bool read_cells(struct reading *reading, const struct stored *rows, uint3
     bool is_fine = true;
     for (uint32_t i = 0; i < count && is_fine; i++) {
         const uint64_t *index = map_find(&labels, hash_text(rows[i].label));
-        is_fine = index != NULL
-                      ? keep_identity(reading, &rows[i], &plan.cells[*index], &identities[*index])
-                      : read_point(reading, &rows[i], rows[0].yaml);
+        is_fine = index != NULL ? results_identify_cell(reading->results, rows[i].cell_id,
+                                                        &identities[*index], reading->err)
+                                : read_point(reading, &rows[i], rows[0].yaml);
     }
     map_release(&labels);
     plan_release(&plan);
@@ -643,10 +610,9 @@ static bool read_cells(struct reading *reading, const struct stored *rows, uint3
 bool identity_read_stored(struct results *results, const struct plan *plan, struct err *err)
 {
     static const char sql[] =
-        "SELECT c.cell_id, c.scenario_id, s.yaml, c.label, b.models, i.cell_id IS NOT NULL FROM "
-        "cell c JOIN scenario s USING(scenario_id) JOIN build b USING(build_id) LEFT JOIN "
-        "cell_identity i ON i.cell_id=c.cell_id WHERE b.version<>?1 AND "
-        "ifnull(i.engine,1)<>0 ORDER BY c.scenario_id, c.cell_id";
+        "SELECT c.cell_id, c.scenario_id, s.yaml, c.label FROM cell c JOIN scenario s "
+        "USING(scenario_id) JOIN build b USING(build_id) JOIN cell_identity i USING(cell_id) "
+        "WHERE b.version<>?1 AND i.engine<>0 ORDER BY c.scenario_id, c.cell_id";
     ASSERT(results != NULL);
     ASSERT(plan != NULL);
     struct reading reading = {.results = results, .plan = plan, .err = err};

@@ -38,7 +38,7 @@ struct proof {
 
 static int64_t run_id_of(const struct proof *proof, const struct order *order)
 {
-    return results_run_id(proof->results, proof->found[order->cell].cell_id, order->seed);
+    return results_run_id(proof->found[order->cell].cell_id, order->seed);
 }
 
 static bool on_run(void *context, const struct results_row *row)

@@ -94,8 +94,7 @@ static bool on_run(void *context, const struct results_row *row)
 
 /* Runs, arms or episodes of cells that `which` picks by ?1; ?2: seed, ?3: version of the build, ?4:
  * the code and the engine's number, ?5: the part of the run. */
-static void write_sql(const struct stored_question *question, const char *which,
-                      bool has_identities, struct text *sql)
+static void write_sql(const struct stored_question *question, const char *which, struct text *sql)
 {
     const char *part = question->episode != NULL ? "JOIN episode x USING(run_id)"
                        : question->arm != NULL   ? "JOIN arm x USING(run_id)"
@@ -105,14 +104,12 @@ static void write_sql(const struct stored_question *question, const char *which,
                                                  : "?5=''";
     text_printf(
         sql,
-        "SELECT x.trace_hash, s.yaml, b.version=?3 AND %s AS ours, r.run_id, r.verdict, r.reason "
+        "SELECT x.trace_hash, s.yaml, b.version=?3 AND EXISTS (SELECT 1 FROM cell_identity i WHERE "
+        "i.cell_id=c.cell_id AND i.code||' '||i.engine=?4) AS ours, r.run_id, r.verdict, r.reason "
         "FROM run r %s JOIN cell c "
         "ON c.cell_id=r.cell_id JOIN scenario s USING(scenario_id) JOIN build b "
         "USING(build_id) WHERE r.seed=?2 AND %s AND %s "
         "ORDER BY ours DESC, r.run_id",
-        has_identities ? "EXISTS (SELECT 1 FROM cell_identity i WHERE i.cell_id=c.cell_id "
-                         "AND i.code||' '||i.engine=?4)"
-                       : "?4<>''",
         part, name, which);
 }
 
@@ -129,7 +126,6 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
     ASSERT(results != NULL);
     ASSERT(question->cell != NULL);
     const struct cell *cell = question->cell;
-    int64_t has_identities = 0;
     char seed[19];
     char hex[IDENTITY_HASH_SIZE];
     char code[IDENTITY_HASH_SIZE + 16];
@@ -154,14 +150,11 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
                              : question->arm != NULL   ? question->arm
                                                        : "";
     const char *parameters[] = {is_known ? id : cell->label, seed, build_version(), code, part};
-    bool is_fine = results_query_integer(
-        results, "SELECT count(*) FROM sqlite_schema WHERE name='cell_identity'", 0,
-        &has_identities, err);
-    write_sql(question, is_known ? by_id : by_label, has_identities != 0, &sql);
-    is_fine = is_fine && results_query(results, text_of(&sql), parameters, 5, on_run, &search, err);
+    write_sql(question, is_known ? by_id : by_label, &sql);
+    bool is_fine = results_query(results, text_of(&sql), parameters, 5, on_run, &search, err);
     if (is_fine && stored->hex[0] == '\0' && question->set_count > 0) {
         text_clear(&sql);
-        write_sql(question, by_settings, has_identities != 0, &sql);
+        write_sql(question, by_settings, &sql);
         parameters[0] = text_of(&settings);
         search.sets = question->sets;
         search.set_count = question->set_count;

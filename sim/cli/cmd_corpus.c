@@ -297,7 +297,6 @@ static bool read_results(struct findings *findings, struct err *err)
                                 &findings->range_count, &count, err)) &&
                    find_results(arguments->name, &path, err) &&
                    (results = results_open(text_of(&path), RESULTS_READ, err)) != NULL &&
-                   results_know_asked(results, err) &&
                    results_query(results, sql, parameters, 1, take_run, findings, err);
     for (uint32_t i = 0; i < findings->runs.count && is_fine; i++) {
         struct found_run *run = vec_at(&findings->runs, i);

@@ -136,8 +136,8 @@ static bool judge(struct results *results, struct stored *stored, struct gate_ar
     }
     if (stored->vague > 0) {
         wrap_printf(out,
-                    "  %llu runs are from squall 0.1.0, which stored latencies and coverage probes "
-                    "only as totals over all seeds\n",
+                    "  %llu runs have their latencies and coverage probes only as totals over all "
+                    "seeds\n",
                     (unsigned long long)stored->vague);
     }
     const enum summary_length length = arguments->is_quiet      ? SUMMARY_QUIET

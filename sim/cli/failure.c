@@ -254,7 +254,7 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
                                       asked->takes_any ? "any" : "",
                                       asked->check != NULL ? asked->check : ""};
     struct results *results = results_open(path, RESULTS_READ, err);
-    const bool is_read = results != NULL && results_know_asked(results, err) &&
+    const bool is_read = results != NULL &&
                          results_query(results, sql, parameters, 4, take_run, choice, err) &&
                          (choice->episode.label[0] != '\0' ||
                           episode_choose(results, choice->run_id, NULL, &choice->episode, err));

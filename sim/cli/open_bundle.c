@@ -10,6 +10,7 @@
 #include "sim/campaign/recordings.h"
 #include "sim/core/engine.h"
 #include "sim/input/source.h"
+#include "sim/migrate/migrate.h"
 #include "sim/spec/cluster.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/cpu_features.h"
@@ -141,7 +142,11 @@ static int enter(const char *path, const char **yaml, struct err *err)
         return EXIT_USAGE;
     }
     outfile_protect(file);
-    if (!run_bundle_read(file, &memory, &own, err) || !check_architecture(&own, err)) {
+    const bool is_read = run_bundle_read(file, &memory, &own, err);
+    if (is_read) {
+        migrate_bundle(&own, &memory);
+    }
+    if (!is_read || !check_architecture(&own, err)) {
         err_wrap(err, "'%.200s'", file);
         return fail(err);
     }

@@ -265,7 +265,7 @@ void node_signal(struct node *node, const char *name, int64_t value)
 
 bool node_hear_break(struct node *node, sq_node peer, enum sq_status how)
 {
-    const bool hears = node->state == NODE_UP && spec_hears_breaks(node->group->model);
+    const bool hears = node->state == NODE_UP && node->group->model->broken != NULL;
     if (hears) {
         node_post(node, (struct item){.kind = ITEM_BROKEN, .tag = peer, .value = how});
     }

@@ -30,7 +30,7 @@
 struct reader {
     struct archive *archive;
     struct run_bundle_member member; /* the current one; valid until the next */
-    struct image_digest hash;
+    struct sha256_sum hash;
     struct sha256 checksum; /* of the members before the current one */
     struct import_meter meter;
     uint64_t format;
@@ -97,8 +97,8 @@ static bool next_member(struct reader *reader)
         return damaged(reader,
                        result == ARCHIVE_EOF ? "it ends early" : libarchive_error(reader->archive));
     }
-    struct image_digest earlier = reader->hash;
-    reader->checksum = image_digest_finish(&earlier);
+    struct sha256_sum earlier = reader->hash;
+    reader->checksum = sha256_sum_finish(&earlier);
     reader->member = (struct run_bundle_member){or_empty(libarchive.entry_pathname(entry)),
                                                 or_empty(libarchive.entry_symlink(entry)),
                                                 or_empty(libarchive.entry_hardlink(entry)),
@@ -120,7 +120,7 @@ static bool read_data(struct reader *reader, char *data, size_t size)
         }
         at += (size_t)got;
     }
-    image_digest_add(&reader->hash, data, size);
+    sha256_sum_add(&reader->hash, data, size);
     return true;
 }
 
@@ -183,16 +183,13 @@ static bool read_omitted(struct reader *reader, const char *json, struct host_vi
     return keys[length] == '\0' && length % RUN_BUNDLE_KEY_DIGITS == 0;
 }
 
-/* Bundles of squall 0.5.0 and earlier lack these members. They have CPU features only on x86-64. */
+/* These members may be absent. */
 static void read_host(struct reader *reader, const char *json, struct run_bundle *bundle)
 {
     (void)read_string(reader, json_find(json, "host_cpu"), &bundle->host_cpu);
     (void)read_string(reader, json_find(json, "kernel"), &bundle->kernel);
     (void)read_string(reader, json_find(json, "glibc"), &bundle->glibc);
-    if (!read_string(reader, json_find(json, "architecture"), &bundle->architecture)) {
-        bundle->architecture =
-            bundle->cpu_features != 0 ? architecture_x86_64.name : architecture_arm64.name;
-    }
+    (void)read_string(reader, json_find(json, "architecture"), &bundle->architecture);
 }
 
 static bool read_manifest(struct reader *reader, int file, struct run_bundle *bundle)
@@ -512,7 +509,7 @@ bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *b
                             .chunk = arena_alloc_raw(arena, RUN_BUNDLE_CHUNK_BYTES),
                             .arena = arena,
                             .err = err};
-    image_digest_init(&reader.hash);
+    sha256_sum_init(&reader.hash);
     map_init(reader.lacking);
     vec_init(&reader.images, sizeof(const char *), RUN_BUNDLE_MEMBERS_MAX);
     (void)libarchive.read_support_filter_gzip(reader.archive);

@@ -41,7 +41,8 @@ LAYERS = {
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/spec/check_kind.h', 'sim/spec/cpu_cost.h', 'sim/spec/group_title.h', 'sim/spec/site.h',
              'sim/spec/replicas.h', 'sim/spec/replica_report.h', 'sim/spec/work_log.h', 'sim/spec/operations.h',
-             'sim/spec/cause_note.h', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
+             'sim/spec/cause_note.h', 'sim/migrate/plugin.h',
+             'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
     'sim/run.': ['sim/spec/outage_test.h',
                  'sim/spec/cluster.h',
                  'sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
@@ -50,6 +51,8 @@ LAYERS = {
     'sim/process/': [],  # see PARTS
     'sim/process/host/images.c': ['sim/base/', 'sim/image/', 'sim/process/host/', 'models/models.h',
                                   'sim/spec/program.h', 'sim/process/shm/shm_device.h'],
+    'sim/migrate/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/migrate/', 'sim/image/run_bundle.h', 'sim/include/',
+                     'analysis/results/', 'analysis/run/', 'analysis/check/signature.h'],
     'sim/worker/': WORKER,
     'sim/campaign/': CAMPAIGN,
     'sim/search/': [*CAMPAIGN, 'sim/search/'],
@@ -57,7 +60,8 @@ LAYERS = {
     'sim/import/': IMPORT,
     'sim/import/import.c': [*IMPORT, 'sim/import/tools/columns.h'],  # to explain an unknown table
     'sim/import/tools/': [*IMPORT, 'sim/import/tools/'],
-    'sim/import/web/': [*IMPORT, 'sim/import/web/', 'sim/client/capture.h', 'sim/client/cookies.h'],
+    'sim/import/web/': [*IMPORT, 'sim/import/web/', 'sim/client/capture.h', 'sim/client/cookies.h',
+                        'sim/client/html.h'],
     'sim/import/deployment/': [*IMPORT, 'sim/import/web/', 'sim/import/deployment/'],
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'sim/include/'],
     'models/': ['sim/include/squall.h', 'models/'],
@@ -73,6 +77,7 @@ LAYERS = {
                         'analysis/recovery/fault_span.h', 'analysis/run/result.h', 'sim/include/'],
     # It reads the stored scenario.
     'analysis/fleet/savings.c': ['sim/base/', 'sim/spec/', 'analysis/fleet/', 'sim/input/yaml.h'],
+    'analysis/results/results.c': [*ANALYSIS, 'sim/migrate/migrate.h'],
     'analysis/': ANALYSIS,
     'reports/text/': [*REPORTS, 'analysis/measure/', 'reports/text/'],
     'reports/': [*REPORTS, 'reports/'],
@@ -96,11 +101,14 @@ LIBRARIES = {
     'raft.h': ['models/raft/'],
     'raft/': ['models/raft/'],
     'xxhash.h': ['sim/base/', 'sim/process/preload/core/dispatch.c'],
-    'sha2.h': ['sim/base/'],
+    'gumbo.h': ['sim/client/html.h'],
+    'unistr.h': ['sim/base/', 'analysis/history/edn.c'],
+    'uniwidth.h': ['sim/base/text.c'],
     'http_parser.h': ['sim/process/protocol/http.c', 'sim/import/web/web.c'],
     'archive': ['sim/image/'],
     'elfutils/': ['sim/process/host/stack/elfutils.h'],
-    'nettle/': ['sim/base/certificate.c', 'sim/image/digest.', 'sim/process/protocol/postgres_login.c'],
+    'nettle/': ['sim/base/certificate.c', 'sim/base/sha256_sum.', 'sim/process/protocol/postgres_login.c',
+                'models/merging/objects/repository.c'],
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['models/raft/heap.c', 'sim/base/library.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/software/code_hash.c',
@@ -164,7 +172,11 @@ RESERVED = [
 # Only the table of checks, the code that makes the names and the readers of old results spell the checks of a death.
 DEATH_NAME = re.compile(r"""["'](?:crash:|exit:|process\.runs)""")
 DEATH_NAMERS = re.compile(r'sim/spec/check_kind\.h|sim/base/signature\.c|sim/host/env\.c|sim/worker/pool\.c|'
-                          r'sim/input/build/\w+_keys\.c|.*_stored\.c')
+                          r'sim/input/build/\w+_keys\.c|sim/migrate/signature\.c')
+# A question about the age of stored data or of a plugin: a probe of its tables, its format's number, or a release.
+AGE = re.compile(r'sqlite_(?:schema|master)|pragma_table_info\((?!t\.name)|user_version|\bRESULTS_FORMAT\b|'
+                 r"""GLOB '0\.|"0\.\d+\.(?:\*|0[" ])|abi_version\s*[<>]""")
+AGE_ASKERS = ('sim/migrate/', 'analysis/check/', 'sim/worker/machine.h')  # a check reads the database under test
 QUERY = re.compile(r'\bSELECT\b|\bstruct (?:query|results)\b')
 
 
@@ -215,9 +227,20 @@ def check_reserved(name, text):
         yield f'{name}:{number}: the answer reads no results: load a figure in analysis/figures/'
 
 
-def check_death_names(name, text):
-    code = re.sub(r'("(?:\\.|[^"\\\n])*")|/\*.*?\*/', lambda found: found[1] or '\n' * found[0].count('\n'), text,
+def without_comments(text):
+    return re.sub(r'("(?:\\.|[^"\\\n])*")|/\*.*?\*/', lambda found: found[1] or '\n' * found[0].count('\n'), text,
                   flags=re.S)
+
+
+def check_age(name, text):
+    code = without_comments(text)
+    for match in () if name.startswith(AGE_ASKERS) else AGE.finditer(code):
+        number = code.count('\n', 0, match.start()) + 1
+        yield f'{name}:{number}: `{match[0]}` asks how old stored data is: add a step to sim/migrate/'
+
+
+def check_death_names(name, text):
+    code = without_comments(text)
     for match in () if DEATH_NAMERS.fullmatch(name) else DEATH_NAME.finditer(code):
         number = code.count('\n', 0, match.start()) + 1
         yield f'{name}:{number}: {match[0]} names a check: use a trait or constant of sim/spec/check_kind.h'
@@ -349,7 +372,18 @@ def check_checker():
         ('sim/search/trials.c', 'strcmp(check, "process.runs")', False),
         ('sim/search/trials.c', """ask("WHERE invariant='process.runs'")""", False),
         ('sim/search/trials.c', '/* such as "crash:SIGSEGV" */', True),
-        ('analysis/check/signature_stored.c', 'strcmp(check, "process.runs")', True),
+        ('sim/migrate/signature.c', 'strcmp(check, "process.runs")', True),
+    ]]
+    cases += [(f'{name} with {code}', check_age(name, code), is_allowed) for name, code, is_allowed in [
+        ('reports/data.c', 'ask("SELECT 1 FROM sqlite_master WHERE name=?1")', False),
+        ('reports/data.c', 'ask("PRAGMA user_version")', False),
+        ('reports/data.c', 'ask("SELECT 1 FROM pragma_table_info(?1)")', False),
+        ('reports/data.c', '''ask("SELECT 1 FROM build WHERE version GLOB '0.[0-7].*'")''', False),
+        ('reports/data.c', 'text_glob("0.9.*", version)', False),
+        ('reports/data.c', 'if (format < RESULTS_FORMAT)', False),
+        ('sim/host/env.c', 'if (model->abi_version >= 5)', False),
+        ('sim/host/env.c', 'ask("0.0.0.0"); /* user_version */', True),
+        ('sim/migrate/results.c', 'ask("PRAGMA user_version")', True),
     ]]
     for title, found, is_allowed in cases:
         if bool(list(found)) == is_allowed:

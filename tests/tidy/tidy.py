@@ -175,6 +175,7 @@ def main():
         [found for name in names for found in layers.check_cpu(name, texts[name])] + list(check_protocols(texts)) +
         [found for name in names for found in layers.check_reserved(name, texts[name])] +
         [found for name in names for found in layers.check_death_names(name, texts[name])] +
+        [found for name in names for found in layers.check_age(name, texts[name])] +
         [found for name in names for found in check_program_options(name, texts[name])],
         'layer-checker': lambda: list(layers.check_checker()),
         'cycles': lambda: list(layers.check_cycles(build, names)),

@@ -121,7 +121,7 @@ static void store(struct judged *judged, const char *yaml, struct shape shape)
             judged->run.seed = seed;
             fill(&judged->run, boot * (cell + 3) % 11, boot < shape.bad);
             add_run(judged, cell, &judged->run);
-            const int64_t id = results_run_id(judged->results, judged->cells[cell].id, seed);
+            const int64_t id = results_run_id(judged->cells[cell].id, seed);
             CHECK(shape.size == 1 ||
                   boot_rows_add(judged->results, id, spec_boot_seed(spec, seed), NULL));
         }

@@ -74,9 +74,9 @@ TEST(plugin, the_table_of_an_older_one_is_read_up_to_its_end)
     memcpy(pages + page - size, &whole, size);
     struct err err = {0};
     CHECK(plugin_check(model, "m.so", &err));
-    CHECK_EQUAL(spec_signal_count(model), 0);
-    CHECK_EQUAL(spec_roles(model), 0);
-    CHECK_EQUAL(spec_name_count(model), 0);
+    CHECK_EQUAL(model->signal_count, 0);
+    CHECK_EQUAL(model->roles, 0);
+    CHECK_EQUAL(model->name_count, 0);
     munmap(pages, 2 * page);
 }
 

@@ -210,11 +210,11 @@ static void add_model(struct index *index, const struct sq_model *model)
                     key);
         }
     }
-    for (uint32_t i = 0; i < spec_signal_count(model); i++) {
+    for (uint32_t i = 0; i < model->signal_count; i++) {
         const struct sq_signal *signal = &model->signals[i];
         add(index, INDEX_SIGNAL, signal->name, signal->description)->owner = model->name;
     }
-    for (uint32_t i = 0; i < spec_name_count(model); i++) {
+    for (uint32_t i = 0; i < model->name_count; i++) {
         add_reported(index, &model->names[i], model->name);
     }
 }

@@ -11,7 +11,7 @@
 #include "sim/host/disk/disk.h"
 #include "sim/host/disk/disk_inode.h"
 #include "sim/host/node.h"
-#include "sim/spec/model.h"
+#include "sim/migrate/plugin.h"
 
 #include <limits.h>
 #include <stdatomic.h>
@@ -523,7 +523,7 @@ checked_call_before(struct sq_env *env, const char *group, const void *data, siz
 static void checked_call_with(struct sq_env *env, const struct sq_call_options *options)
 {
     const struct checked call = begin_on_fiber(env, CALL "call->call_with");
-    const bool knows_priority = call.node->model->abi_version >= SPEC_CALL_SAYS;
+    const bool knows_priority = migrate_has_priority(call.node->model);
     check_input(call, options,
                 knows_priority ? sizeof(*options) : offsetof(struct sq_call_options, has_priority));
     check_request(call, options);

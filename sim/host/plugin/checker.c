@@ -5,21 +5,17 @@
 #include "sim/host/plugin/checker.h"
 
 #include "sim/host/plugin/plugin.h"
+#include "sim/migrate/plugin.h"
 
 #include <string.h>
-
-#define ABI_OLDEST 9 /* the first version with checkers */
 
 static bool check_table(const struct sq_checker *checker, const char *path, struct err *err)
 {
     if (checker == NULL) {
         return err_set(err, ERR_INPUT, "plugin '%s': " SQ_CHECKER_SYMBOL "() returned NULL", path);
     }
-    if (checker->abi_version < ABI_OLDEST || checker->abi_version > SQ_ABI_VERSION) {
-        return err_set(
-            err, ERR_INPUT,
-            "plugin '%s' was built for ABI version %u, but this squall has version %u; rebuild it",
-            path, checker->abi_version, SQ_ABI_VERSION);
+    if (!migrate_check_interface(checker->abi_version, path, err)) {
+        return false;
     }
     if (checker->size != sizeof(*checker)) {
         return err_set(err, ERR_INPUT,

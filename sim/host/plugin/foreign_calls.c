@@ -40,30 +40,6 @@ static const char *const foreign[] = {
     "drand48", "erand48", "lrand48", "nrand48", "mrand48", "jrand48", "times", "getrusage",
     "sysinfo", "getloadavg", "sched_getaffinity", "sched_getcpu", "getppid"};
 
-/* These calls are simulated only for plugins built with a newer header. */
-static const char *const hosted[] = {"open",           "open64",
-                                     "openat",         "creat",
-                                     "fopen",          "fopen64",
-                                     "opendir",        "mkstemp",
-                                     "unlink",         "rename",
-                                     "poll",           "select",
-                                     "getenv",         "getpid",
-                                     "gethostname",    "localtime",
-                                     "pthread_create", "pthread_cond_timedwait",
-                                     "sem_timedwait",  "link",
-                                     "linkat",         "symlink",
-                                     "symlinkat",      "chdir",
-                                     "fchdir",         "sendfile",
-                                     "sendfile64",     "copy_file_range",
-                                     "statfs",         "statfs64",
-                                     "fstatfs",        "renameat",
-                                     "renameat2",      "mkdirat",
-                                     "faccessat",      "preadv",
-                                     "preadv64",       "pwritev",
-                                     "pwritev64",      "sync",
-                                     "syncfs",         "fallocate",
-                                     "fallocate64"};
-
 /* These calls may defeat the write protection of mapped files, or fail because of it. So may the
  * foreign ones. */
 static const char *const unguardable[] = {
@@ -72,7 +48,6 @@ static const char *const unguardable[] = {
 
 struct search {
     struct vec names; /* const char * */
-    bool is_hosted;
     bool is_on_sqlite;
     bool is_configuring;
 };
@@ -93,8 +68,7 @@ static void look_at(void *context, const struct reference *reference)
     if (reference->own != NULL) {
         return;
     }
-    if ((has(foreign, ARRAY_COUNT(foreign), name) ||
-         (!search->is_hosted && has(hosted, ARRAY_COUNT(hosted), name))) &&
+    if (has(foreign, ARRAY_COUNT(foreign), name) &&
         !has(search->names.items, search->names.count, name)) {
         vec_append(&search->names, &name);
     }
@@ -115,10 +89,10 @@ static void look_into(void *context, const struct object *object)
     }
 }
 
-const char *const *foreign_calls_find(bool is_hosted, bool *is_on_sqlite)
+const char *const *foreign_calls_find(bool *is_on_sqlite)
 {
     static const char *const end = NULL;
-    struct search search = {.is_hosted = is_hosted};
+    struct search search = {};
     vec_init(&search.names, sizeof(char *), UINT32_MAX);
     shared_objects_each(look_into, &search);
     vec_append(&search.names, &end);

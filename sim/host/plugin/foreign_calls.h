@@ -5,9 +5,8 @@
 #define SQUALL_SIM_FOREIGN_CALLS_H
 
 /* Returns the unsimulated functions used by the plugin just loaded and by its libraries. The list
- * has no duplicates, ends with NULL and is valid until the program exits. `is_hosted`: the plugin's
- * ordinary C library calls are simulated, so they are left out. `is_on_sqlite`: set if the plugin
- * calls the SQLite that squall has loaded, without configuring it. */
-const char *const *foreign_calls_find(bool is_hosted, bool *is_on_sqlite);
+ * has no duplicates, ends with NULL and is valid until the program exits. `is_on_sqlite`: set if
+ * the plugin calls the SQLite that squall has loaded, without configuring it. */
+const char *const *foreign_calls_find(bool *is_on_sqlite);
 
 #endif

@@ -15,7 +15,7 @@
 #include "sim/host/plugin/plugin_memory.h"
 #include "sim/host/plugin/plugin_output.h"
 #include "sim/host/plugin/shared_objects.h"
-#include "sim/spec/model.h"
+#include "sim/migrate/plugin.h"
 
 #include <assert.h>
 #include <dlfcn.h>
@@ -27,9 +27,9 @@
 
 struct plugin {
     const struct sq_model *table; /* in the plug-in, where it may be a static variable */
-    const struct sq_model *model; /* a copy, or the same */
+    const struct sq_model *model; /* its copy */
     const struct sq_model *(*entry)(void);
-    struct statics *statics; /* NULL: its ordinary calls are not simulated */
+    struct statics *statics;
     const char *const *foreign_calls;
     bool is_on_sqlite;
 };
@@ -74,56 +74,29 @@ const char *const *plugin_foreign_calls(const struct sq_model *model)
 bool plugin_is_on_sqlite(const struct sq_model *model)
 {
     const struct plugin *plugin = find(model);
-    return plugin != NULL && plugin->statics != NULL && plugin->is_on_sqlite;
+    return plugin != NULL && plugin->is_on_sqlite;
 }
 
 void plugin_begin(const struct sq_model *model)
 {
     const struct plugin *plugin = find(model);
-    if (plugin != NULL && plugin->statics != NULL && statics_construct(plugin->statics)) {
+    if (plugin != NULL && statics_construct(plugin->statics)) {
         plugin->entry();
     }
 }
 
 /* It has just been loaded. */
-static void add(const struct sq_model *model, const struct sq_model *(*entry)(void))
+static void add(struct plugin plugin)
 {
-    static struct arena memory;
-    const bool is_hosted = model->abi_version >= SPEC_MODEL_HOSTED;
-    struct plugin plugin = {.table = model, .model = model, .entry = entry};
-    plugin.foreign_calls = foreign_calls_find(is_hosted, &plugin.is_on_sqlite);
-    if (is_hosted) {
-        plugin_memory_redirect();
-        plugin_output_redirect();
-        plugin.statics = statics_new(model->prepare == NULL);
-    }
-    if (plugins.item_size == 0) {
-        arena_init(&memory);
-        vec_init(&plugins, sizeof(plugin), UINT32_MAX);
-    }
-    if (is_hosted) {
-        plugin.model = arena_memdup(&memory, model, sizeof(*model));
-    }
+    plugin.foreign_calls = foreign_calls_find(&plugin.is_on_sqlite);
+    plugin_memory_redirect();
+    plugin_output_redirect();
+    plugin.statics = statics_new(plugin.model->prepare == NULL);
     vec_append(&plugins, &plugin);
 }
 
-bool plugin_check(const struct sq_model *model, const char *path, struct err *err)
+static bool check_members(const struct sq_model *model, const char *path, struct err *err)
 {
-    if (model == NULL) {
-        return err_set(err, ERR_INPUT, "plugin '%s': " SQ_PLUGIN_SYMBOL "() returned NULL", path);
-    }
-    if (model->abi_version < PLUGIN_ABI_OLDEST || model->abi_version > SQ_ABI_VERSION) {
-        return err_set(
-            err, ERR_INPUT,
-            "plugin '%s' was built for ABI version %u, but this squall has version %u; rebuild it",
-            path, model->abi_version, SQ_ABI_VERSION);
-    }
-    const size_t size = spec_size(model->abi_version);
-    if (model->size != size) {
-        return err_set(err, ERR_INPUT,
-                       "plugin '%s': its struct sq_model has %u bytes, expected %zu; rebuild it",
-                       path, model->size, size);
-    }
     if (model->name == NULL || model->boot == NULL) {
         return err_set(err, ERR_INPUT,
                        "plugin '%s': the model needs at least a name and a boot function", path);
@@ -133,12 +106,12 @@ bool plugin_check(const struct sq_model *model, const char *path, struct err *er
             return err_set(err, ERR_INPUT, "plugin '%s': its option %u has no name", path, i + 1);
         }
     }
-    for (uint32_t i = 0; i < spec_signal_count(model); i++) {
+    for (uint32_t i = 0; i < model->signal_count; i++) {
         if (model->signals == NULL || model->signals[i].name == NULL) {
             return err_set(err, ERR_INPUT, "plugin '%s': its signal %u has no name", path, i + 1);
         }
     }
-    for (uint32_t i = 0; i < spec_name_count(model); i++) {
+    for (uint32_t i = 0; i < model->name_count; i++) {
         if (model->names[i].name == NULL || model->names[i].kind > SQ_NAME_INVARIANT) {
             return err_set(err, ERR_INPUT,
                            "plugin '%s': entry %u of its names table has no name or no kind", path,
@@ -146,6 +119,25 @@ bool plugin_check(const struct sq_model *model, const char *path, struct err *er
         }
     }
     return true;
+}
+
+const struct sq_model *plugin_copy(const struct sq_model *table, const char *path,
+                                   struct arena *arena, struct err *err)
+{
+    if (table == NULL) {
+        err_set(err, ERR_INPUT, "plugin '%s': " SQ_PLUGIN_SYMBOL "() returned NULL", path);
+        return NULL;
+    }
+    if (!migrate_check_interface(table->abi_version, path, err)) {
+        return NULL;
+    }
+    const struct sq_model *model = migrate_model(table, arena);
+    if (model == NULL) {
+        err_set(err, ERR_INPUT,
+                "plugin '%s': its struct sq_model has the wrong size %u; rebuild it", path,
+                table->size);
+    }
+    return model != NULL && check_members(model, path, err) ? model : NULL;
 }
 
 /* The libraries that a plugin has brought follow it in the dynamic linker's list. */
@@ -215,12 +207,18 @@ const struct sq_model *plugin_load(const char *path, struct err *err)
     }
     static_assert(sizeof(entry) == sizeof(symbol), "POSIX: a function pointer fits a data pointer");
     memcpy(&entry, &symbol, sizeof(entry));
-    const struct sq_model *model = entry();
-    if (!plugin_check(model, path, err)) {
-        return NULL;
+    const struct sq_model *table = entry();
+    if (find(table) != NULL) {
+        return find(table)->model;
     }
-    if (find(model) == NULL) {
-        add(model, entry);
+    static struct arena copies;
+    if (plugins.item_size == 0) {
+        arena_init(&copies);
+        vec_init(&plugins, sizeof(struct plugin), UINT32_MAX);
     }
-    return find(model)->model;
+    const struct sq_model *model = plugin_copy(table, path, &copies, err);
+    if (model != NULL) {
+        add((struct plugin){.table = table, .model = model, .entry = entry});
+    }
+    return model;
 }

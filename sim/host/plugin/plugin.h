@@ -4,14 +4,10 @@
 #ifndef SQUALL_SIM_PLUGIN_H
 #define SQUALL_SIM_PLUGIN_H
 
+#include "sim/base/arena.h"
 #include "sim/base/err.h"
 #include "sim/host/plugin/statics.h"
 #include "squall.h"
-
-/* Plug-ins that were built with a header of this version or a later one still run: since then
- * tables have only grown at their ends. Of a plug-in's own one the new fields are read by way of
- * sim/spec/model.h. */
-#define PLUGIN_ABI_OLDEST 2
 
 /* Loads `path` and finds what it exports; NULL: `err` is set. */
 void *plugin_open(const char *path, const char *symbol, struct err *err);
@@ -19,14 +15,14 @@ void *plugin_open(const char *path, const char *symbol, struct err *err);
  * the process. NULL: `err` is set (ERR_INPUT when the file is not there or is no plug-in,
  * ERR_SYSTEM when the loader failed otherwise). */
 const struct sq_model *plugin_load(const char *path, struct err *err);
-/* Is this table one that this squall can run? */
-bool plugin_check(const struct sq_model *model, const char *path, struct err *err);
+/* Checks a plugin's table, and returns a copy. NULL: `err` is set. */
+const struct sq_model *plugin_copy(const struct sq_model *table, const char *path,
+                                   struct arena *arena, struct err *err);
 /* Has plugin_load loaded a model in this process? */
 bool plugin_is_any_loaded(void);
 /* False: the model is built in. */
 bool plugin_has_model(const struct sq_model *model);
-/* Static variables of the plug-in that has the model, when its ordinary calls are simulated; NULL:
- * they are not, or the model is built in. */
+/* Static variables of the plug-in that has the model. NULL: the model is built in. */
 struct statics *plugin_statics(const struct sq_model *model);
 /* What a new process does first, on its main fiber. */
 void plugin_begin(const struct sq_model *model);

@@ -8,9 +8,9 @@
 #include "sim/fault/reset.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/watchdog_pings.h"
-#include "sim/spec/check_kind.h"
 
 #define SPAN_DIVISOR 4 /* regular pings span at least this part of the timeout */
 #define LEAD_DIVISOR 4 /* a fault may take this part of a gap to stop the pings */
@@ -173,9 +173,9 @@ static void expire(void *context, struct sched_event *event)
         operator_watchdog(node)->has_excused_reset = true;
         doubt_series(node);
     } else {
-        env->trace->always(env, false, SPEC_RUNS_CHECK,
-                           "the watchdog reset the node, although no fault had been active since "
-                           "its host booted");
+        program_violate(
+            env, "the " PHRASE_WATCHDOG,
+            signature_of_program(&(struct signature_program){.phrase = PHRASE_WATCHDOG}));
     }
     operator_watchdog_pings(node)->series = (struct watchdog_series){0};
     operator_watchdog_pings(node)->resets++;

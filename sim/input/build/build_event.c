@@ -196,7 +196,7 @@ static void check_role(struct build *build, struct view view, const char *key,
         if (!build_is_selected(selector, group)) {
             continue;
         }
-        const uint32_t roles = group->model != NULL ? spec_roles(group->model) : 0;
+        const uint32_t roles = group->model != NULL ? group->model->roles : 0;
         if (roles == 0 || (roles & (1u << selector->role)) != 0) {
             return;
         }

@@ -411,7 +411,7 @@ static void read_shape(struct build *build, struct view view, const struct node_
     struct node_set selected = fault->selector.nodes;
     node_set_keep(&selected, all);
     if (node_set_count(&selected) < least[fault->shape]) {
-        build_report(build, view, "shape", diag_useless, MISTAKE_EMPTY_SELECTION,
+        build_report(build, view, "shape", diag_demand, MISTAKE_EMPTY_SELECTION,
                      "this shape needs at least %u nodes", least[fault->shape]);
     }
     fault->mode = SPEC_MODE_ALL;
@@ -432,7 +432,7 @@ static void check_sides(struct build *build, struct view view, struct spec_fault
                         fault->selector.role == SQ_ROLE_NONE;
     if (fault->action == SPEC_ACTION_PARTITION && is_everybody && !fault->has_target &&
         !fault->targets_clients && !build_meets_clients(build->spec, fault)) {
-        build_report(build, view, "mode", diag_useless, MISTAKE_EMPTY_SELECTION,
+        build_report(build, view, "mode", diag_demand, MISTAKE_EMPTY_SELECTION,
                      "a partition of all nodes isolates none of them: select fewer nodes, or write "
                      "a 'target'");
     }
@@ -525,7 +525,7 @@ static void check_listener(struct build *build, struct view view, const struct s
         }
     }
     const char *known = "";
-    for (uint32_t i = 0; i < spec_signal_count(model); i++) {
+    for (uint32_t i = 0; i < model->signal_count; i++) {
         known = arena_printf(build->arena, "%s%s'%s'", known, i == 0 ? "" : ", ",
                              model->signals[i].name);
     }
@@ -664,7 +664,7 @@ void build_fault(struct build *build, struct view view, struct spec_fault *fault
     build_victims(build, view, view_at(view, "selector"), &fault->selector);
     if (node_set_is_empty(&fault->selector.nodes) && fault->selector.regions != 0 && row != NULL &&
         row->kind != SPEC_NETWORK_CHAOS) {
-        build_report(build, view, "selector", diag_useless, MISTAKE_EMPTY_SELECTION,
+        build_report(build, view, "selector", diag_demand, MISTAKE_EMPTY_SELECTION,
                      "the selected regions contain no nodes");
     }
     read_when(build, view, row, fault);

@@ -10,6 +10,7 @@
 #include "sim/input/build/build.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/input/build/build_controller.h"
@@ -231,7 +232,6 @@ static bool is_allowed(struct view view, const char *call)
 /* Rejects a plugin's unsimulated calls, unless `allowCalls` lists them. */
 static void check_calls(struct build *build, struct view view, const struct sq_model *model)
 {
-    const struct yaml_node *name = view_node(view, "model");
     const char *const *call =
         build->catalog->foreign_calls == NULL ? NULL : build->catalog->foreign_calls(model);
     const char *list = "";
@@ -240,14 +240,7 @@ static void check_calls(struct build *build, struct view view, const struct sq_m
             list = arena_printf(build->arena, "%s%s%s", list, list[0] == '\0' ? "" : ", ", *call);
         }
     }
-    if (list[0] == '\0') {
-        return;
-    }
-    if (model->abi_version < SPEC_MODEL_HOSTED) {
-        diag_warn(build->diag, name->place, name->width, MISTAKE_UNSIMULATED_CALL,
-                  "the plugin calls %s on the real machine, because it was built with an older "
-                  "squall.h; rebuild it to simulate files, memory and sleeping",
-                  list);
+    if (list[0] == '\0' || host_view_is_rooted()) { /* a bundle's maker has accepted the calls */
         return;
     }
     build_complain(build, view, "model", MISTAKE_UNSIMULATED_CALL,

@@ -341,7 +341,7 @@ static const char *who_knows(const struct build *build, uint32_t steps)
     for (uint32_t i = 0; catalog->model_names != NULL && catalog->model_names[i] != NULL; i++) {
         const struct sq_model *model =
             catalog->find_model(catalog->context, catalog->model_names[i], build->folder, NULL);
-        if (model != NULL && (spec_steps(model) & steps) == steps) {
+        if (model != NULL && (model->steps & steps) == steps) {
             list = arena_printf(build->arena, "%s%s%s", list, *list == '\0' ? ": use " : ", ",
                                 model->name);
         }
@@ -365,7 +365,7 @@ static void check_steps(struct build *build, struct view view, const struct spec
         group < build->spec->group_count ? build->spec->groups[group].model : NULL;
     /* Version 0: it is not there, and old results are only read again. */
     uint32_t missing =
-        model == NULL || model->abi_version == 0 ? 0 : spec_load_steps(load) & ~spec_steps(model);
+        model == NULL || model->abi_version == 0 ? 0 : spec_load_steps(load) & ~model->steps;
     if (missing != 0 && spec_is_client_group(&build->spec->groups[group])) {
         missing &= ~(UINT32_C(1) << SQ_STEP_SCAN); /* no other protocol of programs has scans */
     }

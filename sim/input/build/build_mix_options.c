@@ -22,7 +22,7 @@
 static const struct yaml_node *parse_declared(const struct sq_model *model, struct arena *arena,
                                               struct diag *diag)
 {
-    const char *text = model == NULL ? NULL : spec_fault_model(model);
+    const char *text = model == NULL ? NULL : model->fault_model;
     const struct yaml_node *node =
         text == NULL ? NULL : yaml_parse(model->name, text, strlen(text), arena, diag);
     if (node != NULL) {

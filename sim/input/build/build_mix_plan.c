@@ -32,7 +32,7 @@ bool mix_has_leader(const struct spec_group *group)
         }
         return has_roles;
     }
-    const uint32_t roles = spec_roles(group->model);
+    const uint32_t roles = group->model->roles;
     return roles == 0 || (roles & (1U << SQ_ROLE_LEADER)) != 0;
 }
 
@@ -47,7 +47,7 @@ bool mix_is_one_shot(const struct spec_group *group)
 
 bool mix_reports_installs(const struct sq_model *model)
 {
-    for (uint32_t i = 0; i < spec_name_count(model); i++) {
+    for (uint32_t i = 0; i < model->name_count; i++) {
         if (model->names[i].kind == SQ_NAME_PROBE &&
             strcmp(model->names[i].name, OPERATION_PROBE_INSTALLED) == 0) {
             return true;

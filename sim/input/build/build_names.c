@@ -65,8 +65,8 @@ static bool collect(const struct build *build, enum sq_name_kind kind, struct na
     }
     for (uint32_t group = 0; group < build->spec->group_count; group++) {
         const struct sq_model *model = build->spec->groups[group].model;
-        is_declared = is_declared && model != NULL && spec_says_names(model);
-        for (uint32_t i = 0; model != NULL && i < spec_name_count(model); i++) {
+        is_declared = is_declared && model != NULL && model->names != NULL;
+        for (uint32_t i = 0; model != NULL && i < model->name_count; i++) {
             add(names, kind, &model->names[i]);
         }
     }

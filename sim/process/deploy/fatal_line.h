@@ -28,8 +28,7 @@ void fatal_line_explain(const struct fatal_line *fatal, const char *last_line, s
                         char text[FATAL_LINE_SIZE]);
 
 /* The report of an uncaught error by Node.js, .NET, Erlang or Python, of a signal by Go, or of an
- * assertion with its function by glibc. It is separate from struct fatal_line, which still decides
- * the released signature. Zeroed at first. */
+ * assertion with its function by glibc. Zeroed at first. */
 struct uncaught_line {
     struct fatal_line found;
     struct fatal_line node_js; /* becomes `found` when Node.js prints its version */

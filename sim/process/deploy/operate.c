@@ -181,17 +181,11 @@ static struct signature sign_exit(struct process *process)
     (void)snprintf(phrase, sizeof(phrase), "%s%s", program.phrase,
                    process->stop_signal != 0 ? PHRASE_STOPPING : "");
     program.phrase = phrase;
-    program.error = log_fatal_line(process);
-    program.uncaught = log_uncaught_line(process);
+    const char *uncaught = log_uncaught_line(process);
+    program.error = uncaught != NULL ? uncaught : log_fatal_line(process);
     program.last_line = log_last_line(process);
-    const struct signature own = signature_of_program(&program);
-    const struct signature *report = log_fatal_report(process);
-    if (report == NULL) {
-        return own;
-    }
-    struct signature signature = *report; /* the report and the exit are one failure */
-    memcpy(signature.released, own.text, sizeof(signature.released));
-    return signature;
+    const struct signature *report = log_fatal_report(process); /* one failure with the exit */
+    return report != NULL ? *report : signature_of_program(&program);
 }
 
 /* Only a job gets another try after a crash. */

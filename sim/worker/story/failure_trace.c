@@ -315,8 +315,7 @@ static bool is_worth(const struct teller *teller, int64_t events)
 static bool has_story(const struct teller *teller, const struct outcome_failure *failure)
 {
     const int64_t cell_id = teller->outcome->cells[failure->cell].id;
-    return results_has_story(teller->results,
-                             results_run_id(teller->results, cell_id, failure->seed));
+    return results_has_story(teller->results, results_run_id(cell_id, failure->seed));
 }
 
 static bool is_ordered(const struct teller *teller, const struct order *order)
@@ -334,8 +333,7 @@ static void order_story(struct teller *teller, const struct outcome_failure *fai
     struct order order = {
         .seed = failure->seed, .is_told = true, .told_check = hash_text(failure->reason)};
     struct episode_choice choice = {0};
-    const int64_t run_id =
-        results_run_id(teller->results, teller->outcome->cells[failure->cell].id, failure->seed);
+    const int64_t run_id = results_run_id(teller->outcome->cells[failure->cell].id, failure->seed);
     teller->is_failed |= !episode_choose(teller->results, run_id, episode_label_in(failure->replay),
                                          &choice, teller->err);
     order.episode = (struct episode_id){EPISODE_MAIN, .seed = failure->seed};
@@ -394,8 +392,7 @@ static bool choose_crossing(struct teller *teller)
         return true;
     }
     const struct run_spec *spec = &teller->pool->plan->cells[order.cell].spec;
-    const int64_t run_id =
-        results_run_id(teller->results, outcome->cells[claim->cell].id, claim->seed);
+    const int64_t run_id = results_run_id(outcome->cells[claim->cell].id, claim->seed);
     int64_t events = INT64_MAX;
     order.seed = claim->seed;
     order.seed_index = claim->cell;
@@ -419,8 +416,7 @@ static bool choose_crossing(struct teller *teller)
 
 static int64_t run_id_of(const struct teller *teller, const struct order *order)
 {
-    return results_run_id(teller->results, teller->outcome->cells[order->seed_index].id,
-                          order->seed);
+    return results_run_id(teller->outcome->cells[order->seed_index].id, order->seed);
 }
 
 /* Without its recording, a measured run would give the story of another run. */

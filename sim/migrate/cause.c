@@ -6,9 +6,8 @@
  *
  * Example: "api has not called db1 since 14s" matches "api has not called db1 since 9s", but not
  * "api has not called db2 since 14s". */
-#include "analysis/tables/cause_stored.h"
-
 #include "sim/base/text.h"
+#include "sim/migrate/steps.h"
 
 #include <string.h>
 
@@ -18,7 +17,7 @@ static bool introduces_error(const char *word)
     return text_glob("HTTP *", word) || text_glob("SQLSTATE *", word) || text_glob("error *", word);
 }
 
-const char *cause_stored_key(struct arena *arena, const char *sentence)
+const char *migrate_cause(struct arena *arena, const char *sentence)
 {
     char *key = arena_strdup(arena, sentence);
     char *end = key;

@@ -5,6 +5,7 @@
 #include "analysis/check/signature.h"
 
 #include "analysis/run/result.h"
+#include "sim/migrate/steps.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -81,7 +82,7 @@ static struct signature read_program(char *ending)
     return signature_of_program(&program);
 }
 
-struct signature signature_of_stored(const char *check, const char *message)
+struct signature migrate_signature(const char *check, const char *message)
 {
     char copy[RESULT_MESSAGE_SIZE];
     char *text = copy;
