@@ -17,6 +17,7 @@
 #include "sim/base/secrets.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/input/about.h"
 #include "sim/input/estimator.h"
 #include "sim/input/redaction.h"
 #include "sim/input/scenario_overrides.h"
@@ -112,8 +113,21 @@ const char *find_scenario(const char *name, char *room, size_t size)
     return NULL;
 }
 
-/* Returns the shipped scenario in `folder` that best matches `name`, a full or partial path, or
- * "". */
+static bool had_name(const char *path, const char *name)
+{
+    struct arena arena;
+    struct diag unread;
+    arena_init(&arena);
+    diag_init(&unread);
+    const char *former = about_text(yaml_load(path, &arena, &unread), "formerName");
+    const bool is_former = *former != '\0' && strcmp(former, name) == 0;
+    diag_release(&unread);
+    arena_release(&arena);
+    return is_former;
+}
+
+/* Returns the shipped scenario in `folder` that had this name or best matches it, or "". `name` is
+ * a full or partial path. */
 static const char *find_nearest(const char *folder, const char *name, char *nearest, size_t size)
 {
     char pattern[8192];
@@ -125,15 +139,17 @@ static const char *find_nearest(const char *folder, const char *name, char *near
     word[strlen(word) - (text_glob("*.yaml", word) ? 5 : 0)] = '\0';
     snprintf(pattern, sizeof(pattern), "%s/*/*.yaml", folder);
     vec_init(&names, sizeof(char *), UINT32_MAX);
+    const char *text = NULL;
     if (glob(pattern, GLOB_NOESCAPE, NULL, &found) == 0) {
-        for (size_t i = 0; i < found.gl_pathc; i++) {
+        for (size_t i = 0; i < found.gl_pathc && text == NULL; i++) {
             char *path = found.gl_pathv[i];
             const char *start = strrchr(path, '/') + 1;
+            text = had_name(path, word) ? start : NULL;
             path[strlen(path) - 5] = '\0';
             vec_append(&names, &start);
         }
     }
-    const char *text = text_nearest(word, names.items, names.count);
+    text = text != NULL ? text : text_nearest(word, names.items, names.count);
     snprintf(nearest, size, "%s", text != NULL ? text : "");
     vec_release(&names);
     globfree(&found);

@@ -167,7 +167,6 @@ bool experiment_add_axis(struct experiment *experiment, const char *name, const 
                          "--%s: this scenario has no default key for this axis; give PATH=FROM..TO",
                          name);
     }
-    axis.path = scenario_raise_path(experiment->base.scenario, axis.path, arena);
     const char **values = arena_alloc_array(arena, axis.count, sizeof(*values));
     double *numbers = arena_alloc_array(arena, axis.count, sizeof(*numbers));
     for (uint32_t i = 0; i < axis.count; i++) {
@@ -341,7 +340,6 @@ static void share_controls(struct plan *plan)
 static bool is_on(struct experiment *experiment, const char *setting, const char *path)
 {
     const char *own = arena_strndup(&experiment->arena, setting, strcspn(setting, "="));
-    own = scenario_raise_path(experiment->base.scenario, own, &experiment->arena);
     return strcmp(own, path) == 0;
 }
 

@@ -30,8 +30,6 @@ extern const char *const server_files[];
 static const struct template {
     const char *text; /* NULL: it is a recipe */
     const char *name;
-    const char *former_name; /* or NULL */
-    const char *former_question;
     bool has_family;
 } templates[] = {
 #define TEMPLATE(file, ...) {.text = file##_yaml, __VA_ARGS__},
@@ -98,29 +96,20 @@ static void print_templates(FILE *out, struct arena *arena)
     }
 }
 
-/* Finds a template by its name or its question, and sets `name` to the default name of the
- * scenario. A former name stays the name, since scripts expect that file. NULL after a message. */
-static const struct template *find_template(const char *asked, const char **name,
-                                            struct arena *arena)
+/* Finds a template by its name or its question. NULL after a message. */
+static const struct template *find_template(const char *asked, struct arena *arena)
 {
-    enum { NAME, QUESTION, FORMER_NAME, FORMER_QUESTION, WORDS };
+    enum { NAME, QUESTION, WORDS };
     const char *words[WORDS * ARRAY_COUNT(templates)];
-    for (uint32_t i = 0; i < ARRAY_COUNT(templates); i++) {
-        const struct template *template = &templates[i];
-        const char **own = &words[(size_t)WORDS * i];
-        own[NAME] = template->name;
-        own[QUESTION] = template_question(i, arena);
-        own[FORMER_NAME] = template->former_name != NULL ? template->former_name : "";
-        own[FORMER_QUESTION] = template->former_question != NULL ? template->former_question : "";
+    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
+        words[i] =
+            i % WORDS == NAME ? templates[i / WORDS].name : template_question(i / WORDS, arena);
     }
     const char *nearest = *asked == '\0' ? NULL : text_nearest(asked, words, ARRAY_COUNT(words));
     const char *meant = NULL;
-    for (uint32_t i = 0; nearest != NULL && *nearest != '\0' && i < ARRAY_COUNT(words); i++) {
+    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         const struct template *template = &templates[i / WORDS];
-        const bool is_question = i % WORDS == QUESTION || i % WORDS == FORMER_QUESTION;
-        const bool is_former = i % WORDS >= FORMER_NAME && template->former_name != NULL;
-        if (words[i] == nearest && (is_question || text_is_same_word(asked, nearest))) {
-            *name = is_former ? template->former_name : template->name;
+        if (words[i] == nearest && (i % WORDS == QUESTION || text_is_same_word(asked, nearest))) {
             return template;
         }
         meant = words[i] == nearest ? template->name : meant;
@@ -239,15 +228,14 @@ static bool write_family(const struct template *template, const char *file, stru
 
 static int write_template(const struct arguments *arguments, struct arena *arena)
 {
-    const char *name = NULL;
-    const struct template *template = find_template(arguments->question, &name, arena);
+    const struct template *template = find_template(arguments->question, arena);
     if (template == NULL) {
         return EXIT_USAGE;
     }
     struct err err = {0};
     struct text text;
     const char *file =
-        arguments->file != NULL ? arguments->file : arena_printf(arena, "%s.yaml", name);
+        arguments->file != NULL ? arguments->file : arena_printf(arena, "%s.yaml", template->name);
     text_init(&text);
     fill(&text, text_of_template(template), file);
     const bool is_recipe = template->text == NULL;

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Summaries and former names of scenarios. A renamed scenario has `formerName: OLD`, and OLD.yaml
- * is a symbolic link to it. Both are required, so any other link leaves the name unchanged. */
+ * Summaries of scenarios. */
 #include "sim/input/about.h"
 
 #include <ctype.h>
 #include <string.h>
-#include <sys/stat.h>
 
 const char *about_text(const struct yaml_node *mapping, const char *key)
 {
@@ -75,25 +73,4 @@ const struct yaml_node *about_inherited(const struct yaml_node *base, const stru
     base = drop(base, "formerName", arena);
     base = drop(base, "captions", arena);
     return yaml_find(tree, "description") != NULL ? drop(base, "summary", arena) : base;
-}
-
-bool about_is_alias(const char *file, const struct yaml_node *tree)
-{
-    const char *former = about_text(tree, "formerName");
-    const char *slash = strrchr(file, '/');
-    const char *base = slash == NULL ? file : slash + 1;
-    const size_t length = strlen(former);
-    struct stat status;
-    return length > 0 && strncmp(base, former, length) == 0 &&
-           strcmp(base + length, ".yaml") == 0 && lstat(file, &status) == 0 &&
-           S_ISLNK(status.st_mode);
-}
-
-const struct yaml_node *about_named(const char *file, const struct yaml_node *tree,
-                                    struct arena *arena)
-{
-    const struct yaml_node *name = yaml_find_key(tree, "name");
-    return name != NULL && about_is_alias(file, tree)
-               ? yaml_with(arena, tree, name, yaml_find(tree, "formerName"))
-               : tree;
 }

@@ -15,11 +15,5 @@ const char *about_summary(const struct yaml_node *tree, struct arena *arena);
  * summary if `tree` has a description of its own. */
 const struct yaml_node *about_inherited(const struct yaml_node *base, const struct yaml_node *tree,
                                         struct arena *arena);
-/* True if `file` is a symbolic link named after the `formerName` of its content, `tree`. */
-bool about_is_alias(const char *file, const struct yaml_node *tree);
-/* `tree` with its former name as its name if `file` is an alias. Scripts that use the old name then
- * find the results directory and the baselines that they had before the scenario was renamed. */
-const struct yaml_node *about_named(const char *file, const struct yaml_node *tree,
-                                    struct arena *arena);
 
 #endif

@@ -79,15 +79,6 @@ void diag_add_source(struct diag *diag, const char *file, const char *text, size
     };
 }
 
-void diag_set_version(struct diag *diag, const char *file, uint32_t version)
-{
-    for (uint32_t index = 0; index < diag->source_count; index++) {
-        if (strcmp(diag->sources[index].file, file) == 0) {
-            diag->sources[index].version = version;
-        }
-    }
-}
-
 static bool is_control(char character)
 {
     unsigned char byte = (unsigned char)character;
@@ -185,41 +176,12 @@ bool diag_warn(struct diag *diag, struct spec_place place, uint32_t width, struc
     va_end(arguments);
     if (!diag->ignores_demands) {
         add(diag, true,
-            (struct diag_entry){
-                .place = place, .width = width, .is_note = true, .kind = kind, .text = text});
+            (struct diag_entry){.place = place, .width = width, .kind = kind, .text = text});
     }
     return true;
 }
 
 /* ------------------------------------------------------------------------------- demands */
-
-/* Is it written in version 1? */
-static bool is_old(const struct diag *diag, const char *file)
-{
-    const struct diag_source *source = file == NULL ? NULL : find_source(diag, file);
-    const uint32_t own = source == NULL ? 0 : source->version;
-    return (own != 0 ? own : diag->version) == 1;
-}
-
-/* Of the thing that is being read, or else at once. The first one about a thing is kept, but for
- * one that is a warning here where a later one is an error. */
-static bool demand(struct diag *diag, struct diag_entry entry, bool is_useless)
-{
-    struct diag_thing *thing = diag->thing;
-    const bool is_warning = !is_useless && is_old(diag, entry.place.file);
-    if (thing == NULL && !diag->ignores_demands) {
-        add(diag, is_warning, entry);
-    } else if (thing != NULL &&
-               (thing->demand.text == NULL ||
-                (is_useless && !thing->is_useless && is_old(diag, thing->demand.place.file)))) {
-        thing->demand = keep(diag, entry);
-        thing->is_useless = is_useless;
-    }
-    if (thing != NULL) {
-        thing->is_idle = true;
-    }
-    return thing != NULL || is_warning || diag->ignores_demands;
-}
 
 bool diag_demand(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
                  const char *format, ...)
@@ -229,35 +191,15 @@ bool diag_demand(struct diag *diag, struct spec_place place, uint32_t width, str
     va_start(arguments, format);
     render(text, format, arguments);
     va_end(arguments);
-    return demand(diag,
-                  (struct diag_entry){.place = place, .width = width, .kind = kind, .text = text},
-                  false);
-}
-
-bool diag_idle(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
-               const char *format, ...)
-{
-    char text[TEXT_SIZE];
-    va_list arguments;
-    va_start(arguments, format);
-    render(text, format, arguments);
-    va_end(arguments);
-    const struct diag_entry entry = {
-        .place = place, .width = width, .is_idle = true, .kind = kind, .text = text};
-    return demand(diag, entry, false);
-}
-
-bool diag_useless(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
-                  const char *format, ...)
-{
-    char text[TEXT_SIZE];
-    va_list arguments;
-    va_start(arguments, format);
-    render(text, format, arguments);
-    va_end(arguments);
-    return demand(diag,
-                  (struct diag_entry){.place = place, .width = width, .kind = kind, .text = text},
-                  true);
+    const struct diag_entry entry = {.place = place, .width = width, .kind = kind, .text = text};
+    struct diag_thing *thing = diag->thing;
+    if (thing != NULL) {
+        thing->demand = thing->demand.text == NULL ? keep(diag, entry) : thing->demand;
+        thing->is_idle = true;
+    } else if (!diag->ignores_demands) {
+        add(diag, false, entry);
+    }
+    return thing != NULL || diag->ignores_demands;
 }
 
 static struct diag_thing *thing_at(struct diag *diag, struct spec_place place, const char *topic)
@@ -323,9 +265,8 @@ void diag_settle(struct diag *diag)
     const struct map_entry *item = NULL;
     for (uint32_t at = 0; (item = map_next(&diag->things, &at)) != NULL;) {
         const struct diag_thing *thing = (const struct diag_thing *)(uintptr_t)item->value;
-        const struct diag_entry *entry = &thing->demand;
         if (!thing->has_effect && !thing->is_advisory && !diag->ignores_demands) {
-            add(diag, !thing->is_useless && is_old(diag, entry->place.file), *entry);
+            add(diag, false, thing->demand);
         }
     }
     for (uint32_t at = 0; diag->count == 0 && (item = map_next(&diag->things, &at)) != NULL;) {

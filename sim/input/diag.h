@@ -12,8 +12,8 @@
  *
  * Each message has a kind from sim/base/mistakes.def, which gives it a stable identifier.
  *
- * A demand is what version 2 of the language asks and version 1 did not: an error where the place
- * is in a file of version 2, and a warning in one of version 1, which is run as ever.
+ * A demand is an error that a scenario would run despite. It is not reported for stored text, which
+ * squall has accepted once.
  *
  * Some things that somebody writes have no effect: a partition of one node, a group that nobody
  * calls. In a sweep that is a mistake only when it is so in all cells: `system.nodes: [1, 3, 5]`
@@ -35,8 +35,6 @@
 struct diag_entry {
     struct spec_place place; /* columns count code points, from 1 */
     uint32_t width;          /* code points to underline, >= 1 */
-    bool is_idle;            /* what stands there does nothing */
-    bool is_note;            /* it is valid in every version */
     struct err_kind kind;
     const char *text;
 };
@@ -46,13 +44,11 @@ struct diag_source {
     const char *file;
     const char *text;
     size_t size;
-    uint32_t version; /* of the language; 0: that of the scenario */
 };
 
 /* What somebody wrote to have an effect. */
 struct diag_thing {
     struct diag_entry demand; /* the first about it; `text` is NULL when there is none */
-    bool is_useless;          /* the demand is one of every version */
     bool is_idle;             /* has no effect in this cell */
     bool has_effect;          /* in some cell */
     bool is_advisory;         /* of diag_effect */
@@ -69,7 +65,6 @@ struct diag {
     struct diag_entry warnings[DIAG_MAX];
     uint32_t warnings_kept;
     uint32_t warning_count;
-    uint32_t version;     /* of the scenario: of all that stands in no file, such as overrides */
     bool ignores_demands; /* to be set for text that squall has kept itself */
     bool ignores_effects; /* diag_effect does nothing: overrides may still change the cell */
     struct map things;    /* by place, of all cells since diag_settle: struct diag_thing * */
@@ -90,18 +85,9 @@ bool diag_error(struct diag *diag, struct spec_place place, uint32_t width, stru
 /* Adds a warning that is no demand: what stands there may be meant otherwise. Returns true. */
 bool diag_warn(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
                const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* Adds an error or a warning, as the version says in which the place is written. Returns false for
- * an error. */
+/* Adds a demand. Returns false if it is an error at once, as it is outside of a thing. */
 bool diag_demand(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
                  const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* The same for a value that has no effect at all in version 1: `squall check --upgrade` takes it
- * out, with its key. `place` is that of the value or of the key. */
-bool diag_idle(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
-               const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* An error in every version about a thing that has no effect. Outside of things it is one at once.
- */
-bool diag_useless(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
-                  const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* Any of these. */
 typedef bool diag_report(struct diag *diag, struct spec_place place, uint32_t width,
                          struct err_kind kind, const char *format, ...)
@@ -111,15 +97,13 @@ typedef bool diag_report(struct diag *diag, struct spec_place place, uint32_t wi
 struct diag_thing *diag_begin(struct diag *diag, struct spec_place place);
 void diag_end(struct diag *diag, struct diag_thing *outer);
 /* Records whether a value has an effect in this cell: `text` is NULL if it has, and a warning if it
- * has not. diag_settle prints the warning, in every version, if no cell had an effect. `topic`
+ * has not. diag_settle prints the warning if no cell had an effect. `topic`
  * distinguishes several questions about one place. */
 void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
                  const char *topic, const char *text);
 /* All cells are read: adds what was demanded of things that have no effect in any, and forgets all
  * things. */
 void diag_settle(struct diag *diag);
-/* The version of the language that a file is written in. */
-void diag_set_version(struct diag *diag, const char *file, uint32_t version);
 /* Has an error at this very place been kept? */
 bool diag_has(const struct diag *diag, struct spec_place place);
 /* Prints the errors and warnings, and records them for JSON output (sim/base/diagnostics.h). */

@@ -19,7 +19,7 @@ const struct yaml_restart expand_restart = {.mapping = "retry", .key = "preset"}
 struct expansion {
     struct arena *arena;
     enum expand_mode mode;
-    bool has_first_presets; /* those of version 1 of the language */
+    bool has_first_presets; /* `presets: 1` */
 };
 
 static bool is_mapping(const struct yaml_node *node)

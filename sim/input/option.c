@@ -4,7 +4,7 @@
  * and a group to call must be a target of the calling group's clients. The schema cannot express
  * this, so it is checked once all groups are known.
  *
- * All these checks are demands (diag_demand), so a version 1 file that runs today still runs. */
+ * All these checks are demands (diag_demand). */
 #include "sim/input/option.h"
 
 #include "sim/base/base.h"

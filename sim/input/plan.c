@@ -360,13 +360,13 @@ static bool is_label(const struct grid *grid, uint32_t index)
 }
 
 /* Does a swept key of `labels` say which value the axis has? */
-static bool is_spoken_for(const struct plan *plan, const struct grid *grid, uint32_t index)
+static bool is_spoken_for(const struct grid *grid, uint32_t index)
 {
     bool is_found = false;
     for (uint32_t i = 0; i < grid->axis_count; i++) {
         is_found = is_found || (is_label(grid, i) && grid->leaders[i] == grid->leaders[index]);
     }
-    return is_found && !is_label(grid, index) && scenario_version(plan->scenario) > 1;
+    return is_found && !is_label(grid, index);
 }
 
 /* Label, parameters and overrides of the cell that the settings describe. */
@@ -386,8 +386,7 @@ static void describe_cell(struct plan *plan, const struct grid *grid, struct cel
             continue;
         }
         const char *value = text_of_value(&plan->arena, setting->value, false);
-        const char *shown =
-            is_spoken_for(plan, grid, index) ? NULL : label_of(&plan->arena, grid, index);
+        const char *shown = is_spoken_for(grid, index) ? NULL : label_of(&plan->arena, grid, index);
         if (shown != NULL) {
             text_printf(&label, "%s%s=%s", label.length > 0 ? " " : "", grid->short_paths[index],
                         shown);

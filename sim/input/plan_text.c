@@ -14,27 +14,8 @@
 
 #include "sim/base/text.h"
 #include "sim/input/outages.h"
-#include "sim/input/version.h"
 
 #include <string.h>
-
-/* Compares two normalised texts of a cell line by line. */
-static bool is_same_cell(const struct scenario *scenario, const char *cell, const char *loaded)
-{
-    const struct version version = version_of(scenario_version(scenario));
-    while (*cell != '\0' && *loaded != '\0') {
-        const size_t left = strcspn(cell, "\n");
-        const size_t right = strcspn(loaded, "\n");
-        const bool has_same_key = strncmp(cell, loaded, strcspn(loaded, ":\n")) == 0;
-        if ((left != right || strncmp(cell, loaded, left) != 0) &&
-            !(has_same_key && version_is_conditional(&version, loaded, right))) {
-            return false;
-        }
-        cell += left + (cell[left] == '\n' ? 1 : 0);
-        loaded += right + (loaded[right] == '\n' ? 1 : 0);
-    }
-    return *cell == *loaded;
-}
 
 static bool has_same_cells(const struct plan *plan, const char *text)
 {
@@ -49,8 +30,7 @@ static bool has_same_cells(const struct plan *plan, const char *text)
     if (is_same) {
         is_same = again.cell_count == plan->cell_count;
         for (uint32_t i = 0; is_same && i < plan->cell_count; i++) {
-            is_same = is_same_cell(plan->scenario, plan->cells[i].spec.canonical,
-                                   again.cells[i].spec.canonical);
+            is_same = strcmp(plan->cells[i].spec.canonical, again.cells[i].spec.canonical) == 0;
         }
         plan_release(&again);
     }

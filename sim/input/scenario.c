@@ -18,13 +18,11 @@
 #include "sim/input/scenario_private.h"
 #include "sim/input/table/access_log.h"
 #include "sim/input/base_paths.h"
-#include "sim/input/edit.h"
 #include "sim/input/expand.h"
 #include "sim/input/table/samples.h"
 #include "sim/input/schema.h"
 #include "sim/input/seeds.h"
 #include "sim/input/system_files.h"
-#include "sim/input/version.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -34,6 +32,12 @@
 #define SEEDS_DEFAULT   "1..100"
 
 /* ------------------------------------------------------------------------------- axes, seeds */
+
+const char *scenario_path_of_axis(const char *key)
+{
+    const size_t length = strcspn(key, "={");
+    return length > 0 && key[length] == '=' ? key + length + 1 : key;
+}
 
 static bool read_axis(struct scenario *scenario, const struct yaml_node *key,
                       const struct yaml_node *value, struct diag *diag)
@@ -50,7 +54,7 @@ static bool read_axis(struct scenario *scenario, const struct yaml_node *key,
         return diag_error(diag, value->place, value->width, MISTAKE_TOO_MANY, "more than %d values",
                           AXIS_VALUES_MAX);
     }
-    const char *path = version_path_of_axis(key->text);
+    const char *path = scenario_path_of_axis(key->text);
     bool is_name = strcmp(path, "name") == 0 || strcmp(path, "description") == 0;
     if (scenario_is_fixed(path) || is_name) {
         return diag_error(diag, key->place, key->width, MISTAKE_FIXED_KEY, "'%s' cannot be swept",
@@ -273,17 +277,6 @@ struct scenario *scenario_parse(const char *file, const char *text, size_t size,
     return finish(scenario, tree, before, diag);
 }
 
-struct scenario *scenario_parse_over(const char *file, const char *text, const char *base_text,
-                                     const struct catalog *catalog, struct diag *diag)
-{
-    uint32_t before = diag->count;
-    struct scenario *scenario = scenario_new(file, catalog);
-    scenario->base_text = base_text;
-    const struct yaml_node *tree =
-        yaml_parse(scenario->file, text, strlen(text), &scenario->arena, diag);
-    return finish(scenario, tree, before, diag);
-}
-
 void scenario_free(struct scenario *scenario)
 {
     if (scenario != NULL) {
@@ -335,18 +328,6 @@ const struct scenario_axis *scenario_axes(const struct scenario *scenario, uint3
     return scenario->axes;
 }
 
-const char *scenario_raise_path(const struct scenario *scenario, const char *path,
-                                struct arena *arena)
-{
-    version_raise_setting(&scenario->version, &path, NULL, arena, NULL);
-    return path;
-}
-
-uint32_t scenario_version(const struct scenario *scenario)
-{
-    return scenario->version.number;
-}
-
 const struct yaml_node *scenario_tree(const struct scenario *scenario)
 {
     return scenario->own;
@@ -355,20 +336,6 @@ const struct yaml_node *scenario_tree(const struct scenario *scenario)
 const struct yaml_node *scenario_expanded_tree(const struct scenario *scenario)
 {
     return scenario->tree;
-}
-
-bool scenario_rewrite(const struct scenario *scenario, const char *text, struct text *out)
-{
-    struct arena arena;
-    struct diag diag;
-    arena_init(&arena);
-    diag_init(&diag);
-    const struct yaml_node *tree =
-        version_rewrite(&scenario->version, scenario->own, scenario->base, &arena, &diag);
-    const bool is_rewritten = diag.count == 0 && edit_text(text, scenario->own, tree, out);
-    diag_release(&diag);
-    arena_release(&arena);
-    return is_rewritten;
 }
 
 bool scenario_setting_parse(const struct scenario *scenario, const char *text, struct arena *arena,
@@ -402,6 +369,5 @@ bool scenario_setting_parse(const struct scenario *scenario, const char *text, s
     value = samples_take(value, scenario->folder, arena, diag);
     value = access_log_take(value, path, scenario->folder, arena, diag);
     *setting = (struct scenario_setting){path, place, value};
-    version_raise_setting(&scenario->version, &setting->path, &setting->value, arena, diag);
     return true;
 }

@@ -32,7 +32,7 @@ struct scenario_setting {
 struct scenario_axis {
     const char *path;
     const char *words; /* the path as labels show the end of it; another one than `path` when the
-                        * sweep says so ("WORDS=PATH") or an older version calls it so */
+                        * sweep says so ("WORDS=PATH") */
     struct spec_place place;
     const struct yaml_node *const *values; /* at least one */
     uint32_t value_count;
@@ -46,9 +46,6 @@ struct scenario *scenario_load(const char *path, const struct catalog *catalog, 
  * folder. */
 struct scenario *scenario_parse(const char *file, const char *text, size_t size,
                                 const struct catalog *catalog, struct diag *diag);
-/* The same with `base_text`, unless NULL, as the content of the file that it extends. */
-struct scenario *scenario_parse_over(const char *file, const char *text, const char *base_text,
-                                     const struct catalog *catalog, struct diag *diag);
 void scenario_free(struct scenario *scenario); /* NULL: nothing */
 
 const char *scenario_file(const struct scenario *scenario);
@@ -96,17 +93,9 @@ bool scenario_is_override(const struct scenario_axis *axis);
  * "[timeout, crash]"); "null" takes the key away. False: `diag` says why. */
 bool scenario_setting_parse(const struct scenario *scenario, const char *text, struct arena *arena,
                             struct scenario_setting *setting, struct diag *diag);
-/* A path in the language of the scenario as axes have it, in the newest. */
-const char *scenario_raise_path(const struct scenario *scenario, const char *path,
-                                struct arena *arena);
-/* The version of the language that the file is written in. */
-uint32_t scenario_version(const struct scenario *scenario);
 /* The file as it was parsed. */
 const struct yaml_node *scenario_tree(const struct scenario *scenario);
 /* The tree over its base, with the groups of its Compose files or manifests. */
 const struct yaml_node *scenario_expanded_tree(const struct scenario *scenario);
-/* Appends the text of the file, which is `text`, in the newest language. False: it cannot be done
- * by changing single words (edit.h). */
-bool scenario_rewrite(const struct scenario *scenario, const char *text, struct text *out);
 
 #endif

@@ -210,7 +210,7 @@ const struct yaml_node *scenario_read_compose(struct scenario *scenario,
     const struct yaml_node *sweep = yaml_find(tree, "sweep");
     for (uint32_t i = 0;
          tree != NULL && sweep != NULL && sweep->kind == YAML_MAPPING && i < sweep->count; i++) {
-        const char *path = version_path_of_axis(sweep->keys[i]->text);
+        const char *path = scenario_path_of_axis(sweep->keys[i]->text);
         const struct yaml_node *values = sweep->items[i];
         if (system_files_have_path(path) && values->kind == YAML_SEQUENCE && values->count > 0) {
             const struct scenario_setting first = {path, sweep->keys[i]->place, values->items[0]};
@@ -261,12 +261,11 @@ static void check_discards(const struct scenario *scenario, const struct yaml_no
 }
 
 /* Expands and completes; errors go to the diag. */
-static const struct yaml_node *fill(const struct scenario *scenario, const struct yaml_node *tree,
-                                    enum expand_mode mode, struct arena *arena, struct diag *diag)
+static const struct yaml_node *fill(const struct yaml_node *tree, enum expand_mode mode,
+                                    struct arena *arena, struct diag *diag)
 {
     bool is_all = mode == EXPAND_INHERITED;
-    tree = version_fill(&scenario->version, outages_with_limit(tree, arena), arena);
-    tree = expand_tree(tree, mode, arena);
+    tree = expand_tree(outages_with_limit(tree, arena), mode, arena);
     return schema_complete(schema_root(), tree, "", is_all ? SCHEMA_FILL_ALL : SCHEMA_FILL_WRITTEN,
                            arena, diag);
 }
@@ -276,7 +275,7 @@ static const struct yaml_node *complete(const struct scenario *scenario,
                                         const struct yaml_node *tree, enum expand_mode mode,
                                         struct arena *arena, struct diag *diag)
 {
-    tree = fill(scenario, tree, mode, arena, diag);
+    tree = fill(tree, mode, arena, diag);
     return build_options(tree, scenario->catalog, folder_for(scenario, tree, arena), arena, diag);
 }
 
@@ -569,7 +568,7 @@ static const struct yaml_node *with_overrides(struct arena *arena, const struct 
         bool is_near = false;
         for (uint32_t k = 0; k < sweep->count; k++) {
             is_near |=
-                strncmp(version_path_of_axis(sweep->keys[k]->text), setting->path, length) == 0;
+                strncmp(scenario_path_of_axis(sweep->keys[k]->text), setting->path, length) == 0;
         }
         if (is_near) {
             const char *key = arena_printf(arena, OVERRIDE_WORDS "=%s", setting->path);
@@ -591,7 +590,7 @@ static bool has_axis_for_cpu_costs(const struct yaml_node *sweep)
     bool is_found = false;
     for (uint32_t i = 0; sweep != NULL && i < sweep->count; i++) {
         is_found |=
-            strcmp(version_path_of_axis(sweep->keys[i]->text), "system." CPU_COSTS_KEY) == 0;
+            strcmp(scenario_path_of_axis(sweep->keys[i]->text), "system." CPU_COSTS_KEY) == 0;
     }
     return is_found;
 }
@@ -648,7 +647,6 @@ static const struct yaml_node *with_sweep(const struct scenario *scenario,
     }
     if (sweep != NULL) {
         sweep = repeats_overrides ? with_overrides(arena, sweep, others, other_count) : sweep;
-        sweep = version_fill_sweep(&scenario->version, sweep, arena);
         tree =
             yaml_with(arena, tree, yaml_find_key(tree, "sweep"), sweep->count > 0 ? sweep : NULL);
     }
@@ -670,7 +668,7 @@ const char *scenario_as_written(const struct scenario *scenario,
             tree = scenario_with_written_system(scenario, tree, arena);
         }
     }
-    return print_tree(version_fill(&scenario->version, tree, arena), arena);
+    return print_tree(tree, arena);
 }
 
 const char *scenario_canonical(const struct scenario *scenario,
@@ -682,7 +680,7 @@ const char *scenario_canonical(const struct scenario *scenario,
     if (tree == NULL) {
         return NULL;
     }
-    tree = fill(scenario, tree, EXPAND_WRITTEN, arena, diag);
+    tree = fill(tree, EXPAND_WRITTEN, arena, diag);
     const struct yaml_node *whole =
         build_options(tree, scenario->catalog, folder_for(scenario, tree, arena), arena, diag);
     /* Another model does not know the options of the first one. */

@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Follows `extends` from file to file, and merges the chain from its far end. A file without a
- * format version has that of its base, or else that of the file which extends it. */
+ * Follows `extends` from file to file, and merges the chain from its far end. One file of the
+ * chain must state the format version. */
 #include "sim/base/host_view.h"
+#include "sim/base/units.h"
 #include "sim/input/about.h"
 #include "sim/input/base_groups.h"
 #include "sim/input/base_paths.h"
+#include "sim/input/convert.h"
 #include "sim/input/scenario_private.h"
 #include "sim/input/schema.h"
 #include "sim/input/table/access_log.h"
 #include "sim/input/table/samples.h"
 
+#include <inttypes.h>
 #include <limits.h>
 #include <string.h>
 
@@ -19,7 +22,6 @@
 struct link {
     const char *file;
     const struct yaml_node *tree; /* as written */
-    uint32_t version;
 };
 
 struct chain {
@@ -82,9 +84,7 @@ static bool add_base(struct chain *chain, const struct yaml_node *extends)
                           "a chain of 'extends' can have at most %d files", CHAIN_MAX);
     }
     const uint32_t before = diag->count;
-    const char *text = chain->count == 1 ? chain->scenario->base_text : NULL;
-    const struct yaml_node *base = text != NULL ? yaml_parse(path, text, strlen(text), arena, diag)
-                                                : yaml_load(path, arena, diag);
+    const struct yaml_node *base = yaml_load(path, arena, diag);
     if (base == NULL || !scenario_check_root(base, diag)) {
         return diag->count > before && diag_error(diag, extends->place, extends->width,
                                                   MISTAKE_INVALID_BASE, "cannot extend '%s'", path);
@@ -93,12 +93,31 @@ static bool add_base(struct chain *chain, const struct yaml_node *extends)
     return true;
 }
 
+static bool check_version(const struct yaml_node *node, struct diag *diag)
+{
+    uint64_t version = 0;
+    if (node->kind != YAML_SCALAR || !units_u64(node->text, &version, NULL) || version == 0) {
+        return diag_error(diag, node->place, node->width, MISTAKE_UNSUPPORTED_VERSION,
+                          "'squall' must be the scenario format version: write 'squall: %d'",
+                          SCHEMA_VERSION);
+    }
+    return version == SCHEMA_VERSION ||
+           diag_error(diag, node->place, node->width, MISTAKE_UNSUPPORTED_VERSION,
+                      "the scenario uses format version %" PRIu64
+                      ", but this squall reads version %d. %s",
+                      version, SCHEMA_VERSION,
+                      version > SCHEMA_VERSION
+                          ? "Upgrade squall"
+                          : "Its defaults differ, so convert the file with `squall check "
+                            "--upgrade --in-place` of squall 0.9.0");
+}
+
 static bool read_chain(struct chain *chain)
 {
     for (uint32_t i = 0; i < chain->count; i++) {
-        struct link *link = &chain->links[i];
-        const struct yaml_node *extends = yaml_find(link->tree, "extends");
-        if (!version_read(link->tree, &link->version, chain->diag) ||
+        const struct yaml_node *version = yaml_find(chain->links[i].tree, "squall");
+        const struct yaml_node *extends = yaml_find(chain->links[i].tree, "extends");
+        if ((version != NULL && !check_version(version, chain->diag)) ||
             (extends != NULL && !add_base(chain, extends))) {
             return false;
         }
@@ -106,36 +125,16 @@ static bool read_chain(struct chain *chain)
     return true;
 }
 
-static void complete_versions(struct chain *chain)
-{
-    struct link *links = chain->links;
-    for (uint32_t i = chain->count - 1; i-- > 0;) {
-        links[i].version = links[i].version != 0 ? links[i].version : links[i + 1].version;
-    }
-    if (links[0].version == 0) {
-        diag_error(chain->diag, links[0].tree->place, links[0].tree->width, MISTAKE_MISSING_VERSION,
-                   "the key 'squall' (the scenario format version) is missing: write 'squall: %d'",
-                   VERSION_NEWEST);
-        links[0].version = VERSION_NEWEST;
-    }
-    for (uint32_t i = 1; i < chain->count; i++) {
-        links[i].version = links[i].version != 0 ? links[i].version : links[i - 1].version;
-    }
-}
-
 /* ------------------------------------------------------------------------------------- merging */
 
-/* One file's own keys in the newest format, with the tables that they name. */
+/* One file's own keys, with the tables that they name. */
 static const struct yaml_node *prepare(const struct chain *chain, const struct link *link)
 {
     struct arena *arena = &chain->scenario->arena;
     struct diag *diag = chain->diag;
-    const struct version version = version_of(link->version);
-    const struct yaml_node *tree =
-        link == chain->links ? about_named(link->file, link->tree, arena) : link->tree;
+    const struct yaml_node *tree = link->tree;
     const char *own = scenario_folder_of(arena, link->file);
     const char *folder = base_paths_directory(tree, own, arena);
-    diag_set_version(diag, link->file, link->version);
     if (yaml_find(tree, "extends") != NULL && folder != own) {
         const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), BASE_PATHS_KEY);
         diag_error(diag, node->place, node->width, MISTAKE_CONFLICTING_KEYS,
@@ -143,7 +142,7 @@ static const struct yaml_node *prepare(const struct chain *chain, const struct l
     }
     tree = samples_take(tree, folder, arena, diag);
     tree = access_log_take(tree, "", folder, arena, diag);
-    return version_raise(&version, scenario_without(arena, tree, "extends"), arena, diag);
+    return scenario_without(arena, tree, "extends");
 }
 
 /* Drops each null that had nothing to remove. One for an unknown key stays, so that the misspelling
@@ -172,16 +171,12 @@ static const struct yaml_node *drop_idle_nulls(const struct yaml_node *tree,
 static const struct yaml_node *merge(const struct chain *chain, const struct link *link,
                                      const struct yaml_node *base)
 {
-    struct scenario *scenario = chain->scenario;
-    struct arena *arena = &scenario->arena;
+    struct arena *arena = &chain->scenario->arena;
     const struct yaml_node *tree = prepare(chain, link);
-    const struct version below = version_of(link[1].version);
     base =
         base_paths_rebase(base, scenario_folder_of(arena, link->file),
                           scenario_folder_of(arena, yaml_find(link->tree, "extends")->text), arena);
     base = about_inherited(base, tree, arena);
-    scenario->base = version_fill_base(&below, base, arena);
-    base = link[1].version != link->version ? scenario->base : base;
     tree = base_groups_merge(base, tree, "the base scenario", arena, chain->diag);
     return drop_idle_nulls(base_groups_overlay(base, tree, arena), schema_root(), false, arena);
 }
@@ -193,13 +188,19 @@ const struct yaml_node *scenario_resolve(struct scenario *scenario, const struct
     if (!read_chain(&chain)) {
         return NULL;
     }
-    complete_versions(&chain);
-    scenario->version = version_of(chain.links[0].version);
     scenario->own = tree;
-    diag->version = chain.links[0].version;
     tree = prepare(&chain, &chain.links[chain.count - 1]);
     for (uint32_t i = chain.count - 1; i-- > 0;) {
         tree = merge(&chain, &chain.links[i], tree);
     }
-    return tree;
+    if (yaml_find(tree, "squall") != NULL) {
+        return tree;
+    }
+    diag_error(diag, scenario->own->place, scenario->own->width, MISTAKE_MISSING_VERSION,
+               "the key 'squall' (the scenario format version) is missing: write 'squall: %d'",
+               SCHEMA_VERSION);
+    /* With it, the file's other errors are found too. */
+    struct arena *arena = &scenario->arena;
+    return convert_with(arena, tree, "squall",
+                        yaml_parse_own(arena_printf(arena, "%d", SCHEMA_VERSION), arena));
 }

@@ -5,7 +5,6 @@
 #define SQUALL_INPUT_SCENARIO_PRIVATE_H
 
 #include "sim/input/scenario.h"
-#include "sim/input/version.h"
 
 #define AXES_MAX 16
 
@@ -13,13 +12,10 @@ struct scenario {
     struct arena arena;
     const char *file;
     const char *folder;
-    const char *base_text; /* replaces the content of the extended file; or NULL */
     const char *const *sets; /* the overrides, while it is loaded */
     uint32_t set_count;
     const struct catalog *catalog;
-    struct version version;         /* of the file, and of overrides */
     const struct yaml_node *own;    /* the file as parsed */
-    const struct yaml_node *base;   /* in the newest language, with its defaults; or NULL */
     const struct yaml_node *tree;   /* as written, over its base, without `extends` */
     const struct yaml_node *system; /* of `tree`, before its Compose files became groups */
     const struct yaml_node *labels; /* or NULL */
@@ -34,7 +30,7 @@ struct scenario {
 
 const char *scenario_folder_of(struct arena *arena, const char *file);
 bool scenario_check_root(const struct yaml_node *tree, struct diag *diag);
-/* The tree over the files that it extends, in the newest format. NULL after a report. */
+/* The tree over the files that it extends. NULL after a report. */
 const struct yaml_node *scenario_resolve(struct scenario *scenario, const struct yaml_node *tree,
                                          struct diag *diag);
 /* Returns the mapping without the key. */
@@ -48,6 +44,8 @@ const struct yaml_node *scenario_read_compose(struct scenario *scenario,
 const struct yaml_node *scenario_with_written_system(const struct scenario *scenario,
                                                      const struct yaml_node *tree,
                                                      struct arena *arena);
+/* The path in a sweep key, which is "PATH" or "WORDS=PATH". */
+const char *scenario_path_of_axis(const char *key);
 bool scenario_is_fixed(const char *path);
 void scenario_check_cells(const struct scenario *whole, struct diag *diag);
 

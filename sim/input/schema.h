@@ -13,6 +13,7 @@
 /* Value of a scalar that is its key's special word ("none", "forever", "unlimited"). */
 #define SCHEMA_WORD INT64_MAX
 
+#define SCHEMA_VERSION    2  /* the value of the key `squall` */
 #define SCHEMA_NAME_BYTES 65 /* of a SCHEMA_NAME, with its NUL */
 
 /* Types of scalars and the number that reading gives. */

@@ -11,7 +11,6 @@
 #include "sim/input/filesystem.h"
 #include "sim/input/preset.h"
 #include "sim/input/schema_scalar.h"
-#include "sim/input/version.h"
 #include "sim/spec/model.h"
 
 #include <inttypes.h>
@@ -213,10 +212,6 @@ static void explain_key(struct text *out, const struct schema_key *key, const ch
     if (key->example != NULL) {
         text_printf(out, "    example: %s: %s\n", key->name, key->example);
     }
-    for (uint32_t number = 1; number < VERSION_NEWEST; number++) {
-        const struct version version = version_of(number);
-        version_explain(&version, key, out);
-    }
 }
 
 /* Only of a key that is asked for by itself: they are the same for all keys of its type. */
@@ -269,7 +264,7 @@ static void explain_object(struct text *out, const struct schema_object *object,
 /* The types of workloads that the model can answer, where it says that it knows steps. */
 static void explain_workloads(const struct sq_model *model, struct text *out)
 {
-    const uint32_t known = spec_steps(model);
+    const uint32_t known = model->steps;
     const char *before = "    workloads: ";
     for (uint32_t type = 0; known != 0 && type < SPEC_WORKLOAD_COUNT; type++) {
         if ((spec_workload_steps((enum spec_workload)type) & ~known) == 0) {
@@ -307,7 +302,7 @@ static bool explain_model(const char *name, const struct catalog *catalog, struc
         snprintf(path, sizeof(path), "options.%s", key.name);
         explain_option(out, &model->options[index], &key, path);
     }
-    for (uint32_t index = 0; index < spec_signal_count(model); index++) {
+    for (uint32_t index = 0; index < model->signal_count; index++) {
         const struct sq_signal *signal = &model->signals[index];
         text_printf(out, "signal %s\n    %s\n", signal->name,
                     signal->description != NULL ? signal->description : "");
@@ -315,7 +310,7 @@ static bool explain_model(const char *name, const struct catalog *catalog, struc
             text_printf(out, "    only with: %s: %s\n", signal->option, signal->choice);
         }
     }
-    for (uint32_t index = 0; index < spec_name_count(model); index++) {
+    for (uint32_t index = 0; index < model->name_count; index++) {
         static const char *const kinds[] = {"gauge", "counter", "probe", "invariant"};
         const struct sq_name *shown = &model->names[index];
         text_printf(out, "%s %s\n    %s\n", kinds[shown->kind], shown->name,

@@ -8,7 +8,6 @@
 #include "sim/input/filesystem.h"
 #include "sim/input/preset.h"
 #include "sim/base/text.h"
-#include "sim/input/version.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -104,21 +103,6 @@ static void add_value(struct text *text, const struct schema_key *key)
     schema_add_range(text, key, ", ");
 }
 
-/* Appends the key's differences in an older version, without the layout of `squall explain`. */
-static void add_older(struct text *text, const struct schema_key *key, uint32_t number)
-{
-    const struct version version = version_of(number);
-    struct text older;
-    text_init(&older);
-    version_explain(&version, key, &older);
-    if (older.length > 0) {
-        older.data[older.length - 1] = '\0';
-        text_add(text, ". ");
-        text_add_escaped(text, older.data + strspn(older.data, " "), escapes);
-    }
-    text_release(&older);
-}
-
 /* The line "      kill: ..." of a description explains one value, which Markdown shows as code. */
 static void add_description(struct text *text, const char *description)
 {
@@ -163,9 +147,6 @@ static void add_row(struct text *text, const struct schema_key *key)
         text_printf(&example, "%s: %s", key->name, key->example);
         add_code(text, text_of(&example));
         text_release(&example);
-    }
-    for (uint32_t number = 1; number < VERSION_NEWEST; number++) {
-        add_older(text, key, number);
     }
     text_add(text, " |\n");
 }
@@ -247,7 +228,7 @@ void schema_page(FILE *out)
                 "Model options are in [models.md](models.md). Checks, metrics, faults and "
                 "workloads are in [checks.md](checks.md). `squall explain KEY` prints one key, and "
                 "`squall check --schema` prints a JSON Schema for editors.\n",
-                VERSION_NEWEST);
+                SCHEMA_VERSION);
     for (uint32_t index = 0; index < page.count; index++) {
         add_section(&text, &page.sections[index]);
         text_release(&page.sections[index].places);
@@ -309,7 +290,7 @@ void schema_manual(FILE *out)
         "A scenario is a YAML file. This page lists every key of format version %d, beginning "
         "with the top\\-level keys. \\fBsquall explain\\fR describes one key, "
         "\\fBsquall new\\fR creates a scenario, and \\fBsquall check\\fR validates one.\n",
-        VERSION_NEWEST);
+        SCHEMA_VERSION);
     for (uint32_t index = 0; index < page.count; index++) {
         const struct schema_object *object = page.sections[index].object;
         text_add(&text, ".SH ");

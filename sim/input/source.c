@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * UTF-16 is detected by its byte order mark, or by the zero bytes next to the first two characters,
- * which are ASCII in any scenario (YAML 1.2, section 5.2). A legacy code page is refused, because a
- * file does not identify it.
+ * A file is UTF-8, or UTF-16 with a byte order mark. Any other encoding is refused, because a file
+ * does not identify it.
  *
  * Lookalikes of YAML's syntax characters make the parser fail at a later position, without naming
  * them. The line of an error is therefore rescanned, but only where such a character changes the
@@ -11,67 +10,42 @@
 #include "sim/input/source.h"
 
 #include "sim/base/base.h"
-#include "sim/base/character.h"
 #include "sim/base/host_view.h"
 #include "sim/base/lookalike.h"
 #include "sim/base/outfile.h"
 #include "sim/base/text.h"
 
 #include <errno.h>
+#include <iconv.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#define BYTE_ORDER_MARK 0xfeffu
-
 /* ------------------------------------------------------------------------------- encodings */
 
-static uint32_t unit_at(const char *bytes, bool is_little)
+/* iconv takes the byte order from the mark, and drops it. Returns false after reporting an error.
+ */
+static bool decode_utf16(const char *file, struct source *source, struct arena *arena,
+                         struct diag *diag)
 {
-    const unsigned char *unit = (const unsigned char *)bytes;
-    return is_little ? (uint32_t)unit[1] << 8 | unit[0] : (uint32_t)unit[0] << 8 | unit[1];
-}
-
-static bool is_utf16(const struct source *source, bool is_little)
-{
-    const uint32_t first = source->size >= 2 ? unit_at(source->text, is_little) : 0;
-    const uint32_t second = source->size >= 4 ? unit_at(source->text + 2, is_little) : 0;
-    return first == BYTE_ORDER_MARK || (first > 0 && first < 0x80 && second > 0 && second < 0x80);
-}
-
-/* Returns false after reporting an error. */
-static bool decode_utf16(const char *file, struct source *source, bool is_little,
-                         struct arena *arena, struct diag *diag)
-{
-    char *text = arena_alloc(arena, source->size / 2 * 3 + 1);
+    size_t left = source->size;
+    size_t room = source->size / 2 * 3;
+    char *from = arena_memdup(arena, source->text, source->size);
+    char *text = arena_alloc(arena, room + 1);
+    char *end = text;
+    iconv_t decoder = iconv_open("UTF-8", "UTF-16");
+    if ((intptr_t)decoder != -1) {
+        (void)iconv(decoder, &from, &left, &end, &room); /* it stops at an error */
+        iconv_close(decoder);
+    }
+    *source = (struct source){text, (size_t)(end - text)};
     struct spec_place place = {file, 1, 1};
-    size_t length = 0;
-    size_t at = 0;
-    while (at + 2 <= source->size) {
-        uint32_t code = unit_at(source->text + at, is_little);
-        at += 2;
-        if (code >= 0xd800 && code < 0xdc00 && at + 2 <= source->size) {
-            const uint32_t low = unit_at(source->text + at, is_little);
-            code = low >= 0xdc00 && low < 0xe000
-                       ? 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00)
-                       : code;
-            at += 2;
-        }
-        if (code >= 0xd800 && code < 0xe000) {
-            return diag_error(diag, place, 1, MISTAKE_INVALID_ENCODING,
-                              "incomplete UTF-16 character: save the file as UTF-8");
-        }
-        length += at == 2 && code == BYTE_ORDER_MARK ? 0 : character_encode(code, text + length);
-        place.line += code == '\n' ? 1 : 0;
-        place.column = code == '\n' ? 1 : place.column + 1;
+    for (const char *at = text; left > 0 && at < end; at += text_character(at)) {
+        place.line += *at == '\n' ? 1 : 0;
+        place.column = *at == '\n' ? 1 : place.column + 1;
     }
-    if (at < source->size) {
-        return diag_error(diag, place, 1, MISTAKE_INVALID_ENCODING,
-                          "incomplete UTF-16 character: save the file as UTF-8");
-    }
-    source->text = text;
-    source->size = length;
-    return true;
+    return left == 0 || diag_error(diag, place, 1, MISTAKE_INVALID_ENCODING,
+                                   "incomplete UTF-16 character: save the file as UTF-8");
 }
 
 /* Length of the valid UTF-8 character at `at` that YAML allows, 0 if there is none. */
@@ -126,62 +100,27 @@ static bool check_characters(const char *file, const struct source *source, stru
     return true;
 }
 
+static bool begins_with(const struct source *source, const char *mark)
+{
+    return source->size >= strlen(mark) && memcmp(source->text, mark, strlen(mark)) == 0;
+}
+
 bool source_decode(const char *file, struct source *source, struct arena *arena, struct diag *diag)
 {
     ASSERT(source->text != NULL || source->size == 0);
-    const bool is_little = is_utf16(source, true);
-    if ((is_little || is_utf16(source, false)) &&
-        !decode_utf16(file, source, is_little, arena, diag)) {
-        return false;
-    }
-    if (source->size >= 3 && memcmp(source->text, "\xef\xbb\xbf", 3) == 0) {
+    if (begins_with(source, "\xff\xfe") || begins_with(source, "\xfe\xff")) {
+        if (!decode_utf16(file, source, arena, diag)) {
+            return false;
+        }
+    } else if (begins_with(source, "\xef\xbb\xbf")) {
         source->text += 3;
         source->size -= 3;
     }
-    return true;
-}
-
-static void add_unit(struct text *out, uint32_t unit, bool is_little)
-{
-    const char bytes[] = {(char)(is_little ? unit : unit >> 8),
-                          (char)(is_little ? unit >> 8 : unit)};
-    text_add_bytes(out, bytes, sizeof(bytes));
-}
-
-static void encode_utf16(const char *text, bool is_little, struct text *out)
-{
-    for (const char *at = text; *at != '\0';) {
-        const size_t length = text_character(at);
-        ASSERT(length > 0);
-        uint32_t code = (unsigned char)*at++ & (length == 1 ? 0x7fu : 0x7fu >> length);
-        for (size_t i = 1; i < length; i++) {
-            code = code << 6 | ((unsigned char)*at++ & 0x3fu);
-        }
-        if (code >= 0x10000) {
-            add_unit(out, 0xd800 + ((code - 0x10000) >> 10), is_little);
-            code = 0xdc00 + (code & 0x3ff);
-        }
-        add_unit(out, code, is_little);
-    }
-}
-
-void source_encode_like(const char *file, const char *text, struct text *out)
-{
-    char head[4] = "";
-    struct source source = {head, 0};
-    FILE *in = fopen(file, "rb");
-    if (in != NULL) {
-        source.size = fread(head, 1, sizeof(head), in);
-        fclose(in);
-    }
-    const bool is_little = is_utf16(&source, true);
-    if (is_little || is_utf16(&source, false)) {
-        text_add_bytes(out, head, unit_at(head, is_little) == BYTE_ORDER_MARK ? 2 : 0);
-        encode_utf16(text, is_little, out);
-    } else {
-        text_add_bytes(out, head, memcmp(head, "\xef\xbb\xbf", 3) == 0 ? 3 : 0);
-        text_add(out, text);
-    }
+    /* Readers take a NUL for the end, so they would lose the whole text of such an encoding. */
+    return source->size < 2 || memchr(source->text, '\0', 2) == NULL ||
+           diag_error(diag, (struct spec_place){file, 1, 1}, 1, MISTAKE_INVALID_ENCODING,
+                      "the file is neither UTF-8 nor UTF-16 with a byte order mark: save it as "
+                      "UTF-8");
 }
 
 /* Returns false after reporting an error. */

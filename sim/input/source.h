@@ -18,14 +18,12 @@ struct source {
     size_t size;
 };
 
-/* Converts a file's bytes (UTF-8 or UTF-16, with or without a byte order mark) to UTF-8 without
+/* Converts a file's bytes (UTF-8, or UTF-16 with a byte order mark) to UTF-8 without
  * one, in the original bytes or a copy in `arena`. On failure `diag` has the reason. */
 bool source_decode(const char *file, struct source *source, struct arena *arena, struct diag *diag);
 /* Reads a whole file of at most `limit` bytes, and makes it UTF-8 in the same way. `content` must
  * be empty. False: `diag` says why. */
 bool source_load(const char *file, size_t limit, struct text *content, struct diag *diag);
-/* Appends the UTF-8 `text` in the encoding that `file` has now, with its byte order mark. */
-void source_encode_like(const char *file, const char *text, struct text *out);
 /* Like source_decode. It also adds the text to the diag's sources and rejects binary data. */
 bool source_read(const char *file, struct source *source, struct arena *arena, struct diag *diag);
 

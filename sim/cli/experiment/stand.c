@@ -60,17 +60,17 @@ bool stand_open(struct stand *stand, struct opened *opened, struct err *err)
 }
 
 static const char template[] =
-    "squall: 1\nname: prediction\ntime: {warmup: 0s, limit: 1s}\n"
+    "squall: 2\nname: prediction\ntime: {warmup: 0s, limit: 1s}\n"
     "system:\n  model: server\n  nodes: 1\n"
     "  options: {serviceTime: %" PRId64 "ns, serviceLaw: %s, servers: %u, queueLimit: %.0f, "
     "%s}\n"
     "  host: {cores: %u, queue: {limit: 100000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: "
     "0s}}\n"
-    "network:\n  default: {latency: 0s, bandwidth: unlimited}\n"
+    "network:\n  default: {latency: 0s, bandwidth: unlimited, transport: datagram}\n"
     "  clients: {latency: 0s, bandwidth: unlimited}\n"
     "load:\n  fresh:\n    executor: constant-arrival-rate\n    rate: 1/s\n    arrivals: %s\n"
     "    workload: {recordCount: 1, readProportion: 100%%, updateProportion: 0%%}\n"
-    "client:\n  deadline: none\n  timeout: %" PRId64 "ns\n  lateAnswers: ignore\n"
+    "client:\n  callers: 1\n  deadline: none\n  timeout: %" PRId64 "ns\n  lateAnswers: ignore\n"
     "  retry: {maxAttempts: %u, %s, retryOn: [timeout, overloaded]%s}\nseeds: 1..1\n";
 
 /* A thousand tokens are one retry, so that shares of a tenth of a percent are whole tokens. */
@@ -112,6 +112,7 @@ bool stand_open_text(struct stand *stand, const char *text, struct err *err)
     struct opened opened = {0};
     struct diag diag;
     diag_init(&diag);
+    diag.ignores_demands = true; /* a template may have keys that this system does not need */
     struct plan_options options = {0};
     opened.scenario = scenario_parse("prediction", text, strlen(text), catalog_get(), &diag);
     bool is_fine =

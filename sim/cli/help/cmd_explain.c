@@ -210,28 +210,11 @@ static bool explain_words(const char *words, bool is_whole, struct err *err)
     if (!is_found && strchr(words, '.') == NULL && err->suggestion[0] == '\0') {
         *err = (struct err){0};
         err_input(err, MISTAKE_NO_MATCH,
-                  "nothing matches '%.200s'; `squall explain` lists the keys, and `squall list "
-                  "scenarios` the examples",
+                  "nothing matches '%.200s'; `squall explain` lists the keys, `squall list "
+                  "scenarios` the examples, and docs/README.md the pages of the manual",
                   words);
     }
     return is_found;
-}
-
-/* False, with no output, if the manual has no topic with this name. */
-static bool explain_topic(const char *name, bool follows_text)
-{
-    static const char *const topics[][2] = {
-#define TOPIC(name, path) {name, path},
-#include "sim/cli/help/topics.def"
-#undef TOPIC
-    };
-    for (uint32_t i = 0; i < ARRAY_COUNT(topics); i++) {
-        if (text_is_same_word(name, topics[i][0])) {
-            printf("%sIn the manual: %s\n", follows_text ? "\n" : "", topics[i][1]);
-            return true;
-        }
-    }
-    return false;
 }
 
 static bool explain(const struct arguments *arguments, struct err *err)
@@ -250,10 +233,9 @@ static bool explain(const struct arguments *arguments, struct err *err)
         explain_runs();
         return true;
     }
-    /* Released scripts rely on the complete output. */
+    /* A script needs the complete output. */
     const bool is_whole = arguments->is_whole || !isatty(STDOUT_FILENO);
-    const bool is_found = explain_words(text_of(&arguments->words), is_whole, err);
-    return explain_topic(text_of(&arguments->words), is_found) || is_found;
+    return explain_words(text_of(&arguments->words), is_whole, err);
 }
 
 int cmd_explain(int argc, char **argv)

@@ -81,7 +81,6 @@ struct example example_read(const char *path, struct arena *arena)
         .is_recommended = strcmp(recommended, "yes") == 0,
         .runs_programs = strcmp(about_text(yaml_find(tree, "labels"), "tier"), "server") == 0 ||
                          strcmp(about_text(yaml_find(tree, "system"), "model"), "process") == 0,
-        .is_alias = about_is_alias(path, tree),
     };
     diag_release(&diag);
     return example;
@@ -113,9 +112,7 @@ static void read_directory(const char *directory, uint32_t depth, struct vec *ex
             read_directory(path, depth + 1, examples, arena);
         } else if (exists && S_ISREG(status.st_mode) && text_glob("*.yaml", path)) {
             const struct example example = example_read(path, arena);
-            if (!example.is_alias) {
-                vec_append(examples, &example);
-            }
+            vec_append(examples, &example);
         }
     }
     vec_release(&paths);

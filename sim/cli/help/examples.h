@@ -18,7 +18,6 @@ struct example {
     bool is_summary_derived; /* the summary is the description's first sentence */
     bool is_recommended;     /* it has the label `recommended: "yes"`, and is in the gallery */
     bool runs_programs;      /* it has the label `tier: server` or the model `process` */
-    bool is_alias;           /* the file is the former name of another one */
 };
 
 /* Reads one scenario file, without validating it. */

@@ -182,10 +182,10 @@ static void print_options(const struct sq_model *model)
 
 static void print_signals(const struct sq_model *model)
 {
-    if (spec_signal_count(model) > 0) {
+    if (model->signal_count > 0) {
         print_table_head("Signal | Description | Requires");
     }
-    for (uint32_t i = 0; i < spec_signal_count(model); i++) {
+    for (uint32_t i = 0; i < model->signal_count; i++) {
         const struct sq_signal *signal = &model->signals[i];
         char setting[128] = "";
         if (signal->option != NULL) {
@@ -220,20 +220,20 @@ static void print_properties(const struct sq_model *model)
                                            [SQ_NAME_INVARIANT] = "Invariants"};
     uint32_t count = 0;
     for (uint32_t role = SQ_ROLE_FOLLOWER; role < ARRAY_COUNT(roles); role++) {
-        if ((spec_roles(model) >> role & 1) != 0) {
+        if ((model->roles >> role & 1) != 0) {
             print_word("Roles", roles[role], &count);
         }
     }
     printf("%s", count == 0 ? "\n* Roles: none" : "");
     count = 0;
     for (uint32_t type = 0; type < SPEC_WORKLOAD_COUNT; type++) {
-        if ((spec_workload_steps((enum spec_workload)type) & ~spec_steps(model)) == 0) {
+        if ((spec_workload_steps((enum spec_workload)type) & ~model->steps) == 0) {
             print_word("Workloads", spec_workload_row((enum spec_workload)type)->word, &count);
         }
     }
     for (uint32_t kind = 0; kind < ARRAY_COUNT(reported); kind++) {
         count = 0;
-        for (uint32_t i = 0; i < spec_name_count(model); i++) {
+        for (uint32_t i = 0; i < model->name_count; i++) {
             if (model->names[i].kind == (enum sq_name_kind)kind) {
                 print_word(reported[kind], model->names[i].name, &count);
             }
@@ -412,7 +412,7 @@ static void print_list(const struct vec *examples)
     const char *topic = NULL;
     printf("Start with the [gallery](gallery.md). `squall run NAME` runs an example, and `squall "
            "explain NAME` prints its description and its path. `squall list scenarios WORD` "
-           "searches the examples. Former names still work.\n");
+           "searches the examples.\n");
     for (uint32_t i = 0; i < examples->count; i++) {
         const struct example *example = vec_at(examples, i);
         if (topic == NULL || strcmp(example->topic, topic) != 0) {
@@ -420,11 +420,7 @@ static void print_list(const struct vec *examples)
             printf("\n## %s\n\nThe files are in `scenarios/%s/`.\n", examples_title(topic), topic);
             print_table_head("Scenario | Summary");
         }
-        printf("| `%s`", example->name);
-        if (*example->former_name != '\0') {
-            printf(" (formerly `%s`)", example->former_name);
-        }
-        printf(" |");
+        printf("| `%s` |", example->name);
         reference_cell(example->summary);
         printf("\n");
     }

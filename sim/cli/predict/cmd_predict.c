@@ -116,7 +116,6 @@ static const struct argp_option options[] = {
      "duration of the trigger (default: print only the tipping duration)", 0},
     {"simulate", KEY_SIMULATE, NULL, 0,
      "also simulate the system, and compare the results with the prediction", 0},
-    {"beside", KEY_SIMULATE, NULL, OPTION_ALIAS, NULL, 0},
     {"seeds", KEY_SEEDS, "N", 0, "number of seeds for each simulated value (default 5)", 0},
     {"seed", KEY_SEEDS, NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"law", KEY_LAW, "NAME", 0,

@@ -194,16 +194,16 @@ static bool run_batch(struct law_batch batch, uint32_t items, double *done, stru
     int64_t timeout_ns = (int64_t)(batch.timeout_s * 1e9 + 0.5);
     text_printf(
         &text,
-        "squall: 1\nname: batch\ntime: {warmup: 0s, limit: %" PRId64 "ns, eventLimit: 100000000}\n"
+        "squall: 2\nname: batch\ntime: {warmup: 0s, limit: %" PRId64 "ns, eventLimit: 100000000}\n"
         "system:\n  model: server\n  nodes: 1\n"
         "  options: {serviceTime: %.0fns, serviceLaw: deterministic, servers: %u}\n"
         "  host: {cores: %u, queue: {limit: 100000000}, cpu: {perMessage: 0s, perByte: 0ns, "
         "perTimer: 0s}}\n"
-        "network: {default: {latency: 0s, bandwidth: unlimited}, clients: {latency: 0s, bandwidth: "
-        "unlimited}}\n"
+        "network:\n  default: {latency: 0s, bandwidth: unlimited, transport: datagram}\n"
+        "  clients: {latency: 0s, bandwidth: unlimited}\n"
         "load: {items: {executor: constant-vus, vus: %u, thinkTime: 1d, workload: {recordCount: 1, "
         "readProportion: 100%%, updateProportion: 0%%}}}\n"
-        "client: {deadline: none, timeout: %" PRId64 "ns, lateAnswers: ignore, retry: "
+        "client: {callers: 1, deadline: none, timeout: %" PRId64 "ns, lateAnswers: ignore, retry: "
         "{maxAttempts: 1000, backoff: none, retryOn: [timeout]}}\nseeds: 1..1\n",
         BATCH_ROUNDS * timeout_ns, batch.service_s * 1e9, workers, workers, items, timeout_ns + 1);
     bool is_open = stand_open_text(&stand, text_of(&text), err);
@@ -319,20 +319,22 @@ static enum bisection_answer ask_copy(const double *values, double writes_per_s,
     text_init(&text);
     text_printf(
         &text,
-        "squall: 1\nname: resync\ntime: {warmup: 0s, limit: %.0fs, eventLimit: 100000000}\n"
+        "squall: 2\nname: resync\ntime: {warmup: 0s, limit: %.0fs, eventLimit: 100000000}\n"
         "system:\n  model: resync\n  nodes: 2\n"
         "  options: {stateSize: %.0fB, writeSize: %.0fB, saveRate: %.0fB, sendRate: %.0fB, "
         "loadRate: %.0fB, bufferHard: %.0fB, bufferSoft: %.0fB, bufferSoftTime: %.0fns, backlog: "
         "1B, serveStale: false, reads: replicas}\n"
         "  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}\n"
-        "network: {default: {latency: 200us, bandwidth: unlimited, order: fifo}}\n"
+        "network: {default: {latency: 200us, bandwidth: unlimited, order: fifo, transport: "
+        "datagram}}\n"
         "load:\n"
         "  writes: {rate: %.3f/s, arrivals: uniform, workload: {recordCount: 1, readProportion: "
         "0%%, updateProportion: 100%%}}\n"
         "  reads: {rate: 10/s, arrivals: uniform, workload: {recordCount: 1, readProportion: "
         "100%%, "
         "updateProportion: 0%%}}\n"
-        "client: {deadline: none, timeout: 1s, retry: {maxAttempts: 1, redirects: 1}}\n"
+        "client: {callers: 1, lateAnswers: accept, deadline: none, timeout: 1s, retry: "
+        "{maxAttempts: 1, redirects: 1}}\n"
         "faults:\n  - {name: blip, kind: NetworkChaos, action: partition, mode: one, selector: "
         "{node: n2}, target: {node: n1}, at: %ds, duration: 5s}\nseeds: 1..1\n",
         end_s, values[0], writes_per_s / COPY_WRITES, values[1], values[2], values[3], values[4],
@@ -390,7 +392,7 @@ static bool simulate_gossip(const double *values, struct text *text, struct err 
     if (values[2] != 1) {
         return err_input(err, MISTAKE_UNSUPPORTED_SIMULATION,
                          "--simulate: only apart=1 is supported; for other values, see "
-                         "scenarios/merging/rounds.yaml");
+                         "scenarios/merging/gossip-convergence.yaml");
     }
     text_init(&yaml);
     text_printf(&yaml,

@@ -700,8 +700,8 @@ static int open_scenario(struct replay_arguments *arguments, struct opened *open
     if (arguments->halt != 0 && arguments->label == NULL) {
         arguments->label = opened->plan.cells[0].label; /* it was said before gdb was started */
     }
-    if (!arguments->has_seed) { /* version 1 promised seed 1, whatever the scenario's are */
-        arguments->seed = scenario_version(opened->scenario) == 1 ? 1 : plan_seed(&opened->plan, 0);
+    if (!arguments->has_seed) {
+        arguments->seed = plan_seed(&opened->plan, 0);
     }
     status = choose_cell(&opened->plan, arguments->scenario, arguments->label, &arguments->cell);
     if (status != EXIT_HELD) {

@@ -56,7 +56,7 @@ enum {
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0,
      "the seed, such as 42 or 0x2a. The default is the shortest failing run of results, or the "
-     "first seed of a scenario (1 with `squall: 1`). 42/3/0/1 selects a trajectory of the "
+     "first seed of a scenario. 42/3/0/1 selects a trajectory of the "
      "estimator 'restart'",
      0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},

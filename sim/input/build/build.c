@@ -18,7 +18,6 @@
 #include "sim/input/lint/no_effect.h"
 #include "sim/input/lint/unmet.h"
 #include "sim/input/table/calendar.h"
-#include "sim/input/version.h"
 #include "sim/spec/boot.h"
 
 /* ------------------------------------------------------------------------------- the words */
@@ -91,8 +90,8 @@ static const struct schema_key root_keys[] = {
      .is_usual = true,
      .type = SCHEMA_COUNT,
      .is_required = true,
-     .min = 1,
-     .max = VERSION_NEWEST,
+     .min = SCHEMA_VERSION,
+     .max = SCHEMA_VERSION,
      .description = "Version of the scenario format. The format version determines the meaning and "
                     "the defaults of all other scenario keys",
      .example = "2"},
@@ -117,8 +116,7 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_NAME,
      .description =
          "Name of the scenario before it was renamed. The option --baseline, which compares with "
-         "earlier results, also finds results stored under this name. If you run the scenario "
-         "through a symbolic link named FORMER-NAME.yaml, it runs under its former name",
+         "earlier results, also finds results stored under this name",
      .example = "retry-storm"},
     {.name = "summary",
      .type = SCHEMA_TEXT,

@@ -71,7 +71,7 @@ void build_thresholds(struct build *build);
  * bad already. */
 void build_complain(struct build *build, struct view view, const char *key, struct err_kind kind,
                     const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* The same for what is no plain error: by diag_demand, diag_idle or diag_useless. */
+/* The same for what is no plain error: by diag_demand or diag_warn. */
 void build_report(struct build *build, struct view view, const char *key, diag_report *report,
                   struct err_kind kind, const char *format, ...)
     __attribute__((format(printf, 6, 7)));

@@ -76,13 +76,13 @@ static void check_idle_drop(struct build *build, struct view view, const struct 
     const bool is_too_short = !fault->has_no_end && fault->duration.kind == DIST_CONSTANT &&
                               fault->duration.a > 0 && fault->duration.a <= fault->idle_timeout_ns;
     if (is_too_short) {
-        build_report(build, view, "idleTimeout", diag_useless, MISTAKE_INEFFECTIVE_FAULT,
+        build_report(build, view, "idleTimeout", diag_demand, MISTAKE_INEFFECTIVE_FAULT,
                      "the fault ends before a connection can be idle for 'idleTimeout': write a "
                      "longer 'duration', or 'duration: forever'");
     }
     const struct node_set clients = spec_client_nodes(build->spec);
     if (fault->targets_clients && node_set_is_empty(&clients)) {
-        build_report(build, view, "clients", diag_useless, MISTAKE_UNSUPPORTED_BY_MODEL,
+        build_report(build, view, "clients", diag_demand, MISTAKE_UNSUPPORTED_BY_MODEL,
                      "the action 'idle-drop' does not affect built-in clients: remove 'clients', "
                      "or run a real client with 'protocol: client'");
     }

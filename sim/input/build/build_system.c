@@ -731,20 +731,20 @@ static struct node_set find_nodes(struct build *build, struct view view,
                                      MISTAKE_UNKNOWN_GROUP, MISTAKE_UNKNOWN_REGION};
     const char *elsewhere = find_elsewhere(build, wanted);
     if (*elsewhere != '\0') {
-        diag_useless(build->diag, node->place, node->width, kinds[domain], "unknown %s '%s'%s",
-                     domains[domain], wanted, elsewhere);
+        diag_demand(build->diag, node->place, node->width, kinds[domain], "unknown %s '%s'%s",
+                    domains[domain], wanted, elsewhere);
     } else if (domain == DOMAIN_GROUP) {
-        diag_useless(build->diag, node->place, node->width, build_unknown_group_kind(build, wanted),
-                     "%s", build_unknown_group(build, wanted));
+        diag_demand(build->diag, node->place, node->width, build_unknown_group_kind(build, wanted),
+                    "%s", build_unknown_group(build, wanted));
     } else if (nearest != NULL) {
-        diag_useless(build->diag, node->place, node->width, err_suggest(kinds[domain], nearest),
-                     "unknown %s '%s'; did you mean '%s'?", domains[domain], wanted, nearest);
+        diag_demand(build->diag, node->place, node->width, err_suggest(kinds[domain], nearest),
+                    "unknown %s '%s'; did you mean '%s'?", domains[domain], wanted, nearest);
     } else {
-        diag_useless(build->diag, node->place, node->width, kinds[domain], "unknown %s '%s'%s",
-                     domains[domain], wanted,
-                     count == 0 && domain == DOMAIN_REGION ? ": the scenario defines no 'regions'"
-                     : count == 0                          ? ": the system has none"
-                                  : schema_name_few(build->arena, names, count));
+        diag_demand(build->diag, node->place, node->width, kinds[domain], "unknown %s '%s'%s",
+                    domains[domain], wanted,
+                    count == 0 && domain == DOMAIN_REGION ? ": the scenario defines no 'regions'"
+                    : count == 0 ? ": the system has none"
+                                 : schema_name_few(build->arena, names, count));
     }
     return (struct node_set){{0}};
 }
@@ -776,7 +776,7 @@ void build_selector(struct build *build, struct view view, struct spec_selector 
         selector->regions = 0;
     }
     if (is_found && node_set_is_empty(&selector->nodes) && selector->regions == 0) {
-        build_report(build, view, NULL, diag_useless, MISTAKE_EMPTY_SELECTION,
+        build_report(build, view, NULL, diag_demand, MISTAKE_EMPTY_SELECTION,
                      "the selector matches no node");
     }
     int64_t role = view_number(view, "role", -1);

@@ -320,8 +320,8 @@ void build_thresholds(struct build *build)
         const char *region = take_tag(build->arena, "region:", &metric);
         const struct spec_hop_tags hop = take_hop(build->arena, &metric);
         if (map->items[index]->count == 0) {
-            diag_idle(build->diag, map->keys[index]->place, map->keys[index]->width,
-                      MISTAKE_CANNOT_FAIL, "'%s' has no limit, so it cannot fail", metric);
+            diag_demand(build->diag, map->keys[index]->place, map->keys[index]->width,
+                        MISTAKE_CANNOT_FAIL, "'%s' has no limit, so it cannot fail", metric);
         }
         for (uint32_t at = 0; at < map->items[index]->count; at++) {
             const struct yaml_node *text = map->items[index]->items[at];

@@ -11,7 +11,6 @@
 #include "sim/input/lint/walk.h"
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
-#include "sim/input/version.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/pod.h"
 #include "sim/spec/boot.h"
@@ -141,7 +140,7 @@ static bool is_same_scalar(const struct schema_key *key, const char *left, const
                                         schema_read(key, right, &other, NULL) && one == other);
 }
 
-/* Would the key have this value anyway, in some version of the format? */
+/* Would the key have this value anyway? */
 static bool is_default(const struct schema_key *key, const struct yaml_node *node,
                        const struct position *at)
 {
@@ -152,15 +151,6 @@ static bool is_default(const struct schema_key *key, const struct yaml_node *nod
         const bool is_collection = key->initial != NULL && strpbrk(key->initial, "{[") != NULL;
         return is_collection ? yaml_is_same(yaml_parse_own(key->initial, NULL), node)
                              : node->count == 0;
-    }
-    const struct version version = version_of(1);
-    for (uint32_t i = 0; i < version.change_count; i++) {
-        const struct version_change *change = &version.changes[i];
-        const char *dot = strrchr(change->path, '.');
-        if (change->was != NULL && dot != NULL && strcmp(dot + 1, key->name) == 0 &&
-            strcmp(change->was, node->text) == 0) {
-            return true;
-        }
     }
     const char *initial =
         strcmp(at->path, "system.nodes") == 0 ? "3"

@@ -75,7 +75,7 @@ static void check_switch(struct build *build, struct view view, const struct idl
     }
     struct diag_thing *outer = diag_begin(build->diag, view.node->place);
     if (!is_on) {
-        build_report(build, view, other, diag_idle, MISTAKE_NO_EFFECT,
+        build_report(build, view, other, diag_demand, MISTAKE_NO_EFFECT,
                      "'%s' has no effect without '%s: %s'", other, what->key, what->on);
     }
     diag_end(build->diag, outer);
@@ -90,7 +90,7 @@ static void check_route(struct build *build, struct view view, const char *key, 
     }
     struct diag_thing *outer = diag_begin(build->diag, view_node(view, key)->place);
     if (!is_used) {
-        build_report(build, view, key, diag_idle, MISTAKE_NO_EFFECT,
+        build_report(build, view, key, diag_demand, MISTAKE_NO_EFFECT,
                      "'%s' has no effect without 'route: %s'", key, routes);
     }
     diag_end(build->diag, outer);
@@ -229,7 +229,7 @@ static void check_host(struct build *build, struct view host, bool is_needed)
     const char *key = is_limit ? "connections" : "perConnection";
     struct diag_thing *outer = diag_begin(build->diag, view_node(view, key)->place);
     if (!is_needed) {
-        build_report(build, view, key, diag_useless, MISTAKE_MISSING_PREREQUISITE,
+        build_report(build, view, key, diag_demand, MISTAKE_MISSING_PREREQUISITE,
                      "no client opens connections: write 'client: {connection: {enabled: true}}'");
     }
     diag_end(build->diag, outer);
@@ -251,7 +251,7 @@ static void check_memory(struct build *build, struct view host, bool is_counted,
     struct diag_thing *outer = diag_begin(build->diag, view_node(host, key)->place);
     if (!is_counted) {
         build_report(
-            build, host, key, diag_useless, MISTAKE_NO_EFFECT,
+            build, host, key, diag_demand, MISTAKE_NO_EFFECT,
             "'%s' has no effect, because only a fault limits the memory of a real program: "
             "%s",
             key,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Static detection of settings without effect: a client policy that is not enabled, a stage after
- * the end of the run, a group that is never called. Version 1 files ran with these, so this is a
- * requirement of version 2 (diag_demand). The outcome evaluates cases that only a run can show. */
+ * the end of the run, a group that is never called. Each is a demand (diag_demand).
+ * The outcome evaluates cases that only a run can show. */
 #ifndef SQUALL_INPUT_NO_EFFECT_H
 #define SQUALL_INPUT_NO_EFFECT_H
 

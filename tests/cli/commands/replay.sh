@@ -33,7 +33,7 @@ db.commit()'
 expect 0 '"identical":true' -- squall replay --format json tiny/results.sqlite --seed 2
 rm -r tiny
 # Thresholds of the cells that were not picked stay in what is stored.
-squall run "$root/scenarios/talk/way-of-the-light.yaml" --set labels.way=direct --seed 1 --out one-way >/dev/null 2>&1
+squall run "$root/scenarios/talk/distant-datacenter-latency.yaml" --set labels.way=direct --seed 1 --out one-way >/dev/null 2>&1
 expect 0 '"identical":true' -- squall replay --format json one-way
 expect 0 '✓.* med < 8ms' '!@unknown-configuration' -- squall gate one-way
 cp -r out/tiny changed

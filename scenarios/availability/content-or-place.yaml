@@ -1,1 +1,0 @@
-content-addressing-corrupt-nodes.yaml

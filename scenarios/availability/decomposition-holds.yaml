@@ -1,1 +1,0 @@
-decomposition-validation.yaml

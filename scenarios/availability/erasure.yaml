@@ -1,1 +1,0 @@
-erasure-coding.yaml

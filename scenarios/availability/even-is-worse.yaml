@@ -1,1 +1,0 @@
-even-replica-counts.yaml

@@ -1,1 +1,0 @@
-least-requests-dead-server.yaml

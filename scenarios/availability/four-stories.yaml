@@ -1,1 +1,0 @@
-downtime-by-replica-count.yaml

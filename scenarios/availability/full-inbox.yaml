@@ -1,1 +1,0 @@
-grpc-transparent-retries.yaml

@@ -1,1 +1,0 @@
-lifetime-distributions.yaml

@@ -1,1 +1,0 @@
-majority-quorum-downtime.yaml

@@ -1,1 +1,0 @@
-single-repair-crew.yaml

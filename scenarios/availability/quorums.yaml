@@ -1,1 +1,0 @@
-read-write-quorum-sizes.yaml

@@ -1,1 +1,0 @@
-dotnet-circuit-breaker.yaml

@@ -1,1 +1,0 @@
-any-replica-downtime.yaml

@@ -1,1 +1,0 @@
-shard-placement-rack-loss.yaml

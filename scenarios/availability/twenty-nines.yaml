@@ -1,1 +1,0 @@
-rare-event-estimators.yaml

@@ -1,1 +1,0 @@
-failover-time-comparison.yaml

@@ -1,1 +1,0 @@
-weibull-lifetimes.yaml

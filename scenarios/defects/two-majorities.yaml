@@ -1,1 +1,0 @@
-membership-change-split-brain.yaml

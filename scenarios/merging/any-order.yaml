@@ -1,1 +1,0 @@
-crdt-confluence.yaml

@@ -1,1 +1,0 @@
-crdt-counter-power-loss.yaml

@@ -1,1 +1,0 @@
-last-writer-wins-clock-skew.yaml

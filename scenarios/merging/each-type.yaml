@@ -1,1 +1,0 @@
-mergeable-types-under-faults.yaml

@@ -1,1 +1,0 @@
-xenstore-transaction-conflicts.yaml

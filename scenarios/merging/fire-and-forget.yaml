@@ -1,1 +1,0 @@
-continuous-query-redelivery.yaml

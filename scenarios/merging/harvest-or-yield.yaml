@@ -1,1 +1,0 @@
-partition-harvest-or-yield.yaml

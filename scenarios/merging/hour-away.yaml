@@ -1,1 +1,0 @@
-git-store-hour-long-partition.yaml

@@ -1,1 +1,0 @@
-replication-hub-or-mesh.yaml

@@ -1,1 +1,0 @@
-causal-consistency-partition.yaml

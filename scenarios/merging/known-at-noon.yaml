@@ -1,1 +1,0 @@
-bitemporal-query.yaml

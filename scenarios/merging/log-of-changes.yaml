@@ -1,1 +1,0 @@
-change-log-power-loss.yaml

@@ -1,1 +1,0 @@
-partition-merge-vs-raft.yaml

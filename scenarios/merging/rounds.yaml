@@ -1,1 +1,0 @@
-gossip-convergence.yaml

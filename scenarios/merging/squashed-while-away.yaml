@@ -1,1 +1,0 @@
-history-squash-double-count.yaml

@@ -1,1 +1,0 @@
-gossip-convergence-1000-nodes.yaml

@@ -1,1 +1,0 @@
-xenstore-watches-after-crash.yaml

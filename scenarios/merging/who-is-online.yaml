@@ -1,1 +1,0 @@
-presence-tracking-partition.yaml

@@ -1,1 +1,0 @@
-election-storm-sweep.yaml

@@ -1,1 +1,0 @@
-retry-policy-change-in-storm.yaml

@@ -1,1 +1,0 @@
-priority-load-shedding.yaml

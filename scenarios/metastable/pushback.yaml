@@ -1,1 +1,0 @@
-retry-after-pushback.yaml

@@ -1,1 +1,0 @@
-roblox-no-freelist-sync.yaml

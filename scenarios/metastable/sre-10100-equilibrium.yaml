@@ -1,1 +1,0 @@
-sre-retry-equilibrium.yaml

@@ -1,1 +1,0 @@
-systemd-start-limit.yaml

@@ -1,1 +1,0 @@
-tcp-backoff-after-partition.yaml

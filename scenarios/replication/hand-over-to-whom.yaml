@@ -1,1 +1,0 @@
-leadership-transfer-slow-disk.yaml

@@ -1,1 +1,0 @@
-leader-slow-link-oom.yaml

@@ -1,1 +1,0 @@
-region-partition-eight-stores.yaml

@@ -1,1 +1,0 @@
-distant-datacenter-latency.yaml
