@@ -90,7 +90,7 @@ $(OUT)/broken-%.so: tests/matrix/wrapper.c $(BREAKAGE) $(OUT)/planted/models.a
 
 $(OUT)/matrix-node: tests/matrix/node.c sim/base/json.c $(BREAKAGE)
 	$(if $(Q),@echo "  LD $@")
-	$(Q)$(CC) $(STRICT) -O2 -D_GNU_SOURCE= -iquote . -Isim/include -o $@ $(filter %.c,$^)
+	$(Q)$(CC) $(STRICT) -O2 -D_GNU_SOURCE= -iquote . -Isim/include -o $@ $(filter %.c,$^) -lunistring
 
 $(OUT)/matrix-witness.so: tests/matrix/witness.c sim/include/squall.h sim/include/squall_check.h
 	$(Q)$(CC) $(STRICT) -O2 -fPIC -shared -Isim/include -o $@ $<

@@ -7,11 +7,11 @@
 #include "analysis/history/edn.h"
 
 #include "sim/base/base.h"
-#include "sim/base/character.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistr.h>
 
 #define DECIMAL_MAX 400 /* bytes of a number that gets a canonical spelling */
 
@@ -337,8 +337,8 @@ static size_t read_escape(const char **at, const char *end, char *out)
                        : UINT32_MAX;
             *at += 6;
         }
-        const bool is_half = code >= 0xd800 && code < 0xe000;
-        return code == 0 || code == UINT32_MAX || is_half ? 0 : character_encode(code, out);
+        const int size = code == 0 ? 0 : u8_uctomb((uint8_t *)out, code, 4);
+        return size > 0 ? (size_t)size : 0;
     }
     for (size_t i = 0; i + 1 < sizeof(escapes) && sign != '\0'; i += 2) {
         if (escapes[i] == sign) {

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
+#include "sim/base/text.h"
 #include "sim/spec/cause_note.h"
 #include "sim/spec/interference.h"
 
@@ -274,9 +275,7 @@ void result_copy_text(char *field, size_t size, const char *text)
     size_t length = text == NULL ? 0 : strlen(text);
     if (length >= size) {
         length = size - 1;
-        while (length > 0 && ((unsigned char)text[length] & 0xc0) == 0x80) {
-            length--;
-        }
+        length = text_boundary(text, length);
     }
     if (length > 0) {
         memcpy(field, text, length);

@@ -24,14 +24,13 @@ size_t wrap_width(void)
     return asked > WIDTH_USUAL && asked <= WIDTH_MAX ? asked : WIDTH_USUAL;
 }
 
-/* Characters from U+3000 on are counted as wide, which is true of CJK and most emoji. */
+/* A tab counts as one column, and another control character as its escape. */
 static size_t columns_of(const char *text, size_t length)
 {
-    size_t columns = 0;
+    size_t columns = text_columns(text, length);
     for (size_t i = 0; i < length; i++) {
         const unsigned char byte = (unsigned char)text[i];
-        const bool is_control = (byte < 0x20 && byte != '\t') || byte == 0x7f;
-        columns += is_control ? ESCAPE_WIDTH : byte >= 0xe3 ? 2u : (byte & 0xc0) != 0x80;
+        columns += byte == '\t' ? 1 : byte < 0x20 || byte == 0x7f ? ESCAPE_WIDTH : 0;
     }
     return columns;
 }

@@ -2,12 +2,12 @@
  *
  * XXH3 comes from libxxhash; its result does not depend on the byte order or the vector unit of the
  * machine, so on x86 the library may take the widest one that there is: a page is hashed in a third
- * of the time. SHA-256 comes from libmd. */
+ * of the time. */
 #include "sim/base/hash.h"
 
 #include "sim/base/base.h"
+#include "sim/base/sha256_sum.h"
 
-#include <sha2.h>
 #include <string.h>
 #include <xxhash.h>
 #if defined(__x86_64__) && __has_include(<xxh_x86dispatch.h>)
@@ -29,8 +29,8 @@ uint64_t hash_text(const char *text)
 struct sha256 sha256_of(const void *data, size_t size)
 {
     ASSERT(data != NULL || size == 0);
-    struct sha256 result;
-    _Static_assert(sizeof(result.hex) == SHA256_DIGEST_STRING_LENGTH, "libmd fills all of hex");
-    SHA256Data(data, size, result.hex);
-    return result;
+    struct sha256_sum sum;
+    sha256_sum_init(&sum);
+    sha256_sum_add(&sum, data, size);
+    return sha256_sum_finish(&sum);
 }

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistr.h>
 
 #define DIGITS    "0123456789"
 #define DEPTH_MAX 64 /* deeper values keep their text in the canonical form */
@@ -258,13 +259,8 @@ static char *put_character(char *out, uint32_t code)
         for (int shift = 12; shift >= 0; shift -= 4) {
             *out++ = "0123456789abcdef"[code >> shift & 15];
         }
-    } else { /* UTF-8 */
-        static const uint8_t lead[] = {0, 0xc0, 0xe0, 0xf0};
-        int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
-        *out++ = (char)(lead[more] | code >> 6 * more);
-        while (more-- > 0) {
-            *out++ = (char)(0x80 | (code >> 6 * more & 0x3f));
-        }
+    } else {
+        out += u8_uctomb((uint8_t *)out, code, 4);
     }
     return out;
 }

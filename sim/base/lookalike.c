@@ -7,6 +7,7 @@
 #include "sim/base/text.h"
 
 #include <string.h>
+#include <unistr.h>
 
 struct row {
     uint32_t first;
@@ -43,15 +44,6 @@ static const struct row rows[] = {
     {0xff01, 0xff5e, NULL, "full-width character"},
 };
 
-static uint32_t code_of(const unsigned char *at, size_t size)
-{
-    uint32_t code = size == 2 ? at[0] & 0x1fu : size == 3 ? at[0] & 0x0fu : at[0] & 0x07u;
-    for (size_t index = 1; index < size; index++) {
-        code = code << 6 | (at[index] & 0x3fu);
-    }
-    return code;
-}
-
 bool lookalike_at(const char *at, struct lookalike *found)
 {
     ASSERT(at != NULL);
@@ -59,7 +51,8 @@ bool lookalike_at(const char *at, struct lookalike *found)
     if (size < 2) {
         return false;
     }
-    const uint32_t code = code_of((const unsigned char *)at, size);
+    ucs4_t code;
+    u8_mbtouc(&code, (const uint8_t *)at, size);
     for (uint32_t index = 0; index < ARRAY_COUNT(rows); index++) {
         const struct row *row = &rows[index];
         if (code < row->first || code > row->last) {

@@ -15,6 +15,8 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistr.h>
+#include <uniwidth.h>
 
 #define CAPACITY_MIN 64
 #define WORD_BYTES   256
@@ -111,22 +113,16 @@ void text_printf(struct text *text, const char *format, ...)
 size_t text_character(const char *at)
 {
     ASSERT(at != NULL);
-    const unsigned char *byte = (const unsigned char *)at;
-    if (byte[0] < 0x80) {
+    if ((unsigned char)*at < 0x80) {
         return 1;
     }
-    if (byte[0] < 0xc2 || byte[0] > 0xf4) {
-        return 0;
-    }
-    size_t size = byte[0] >= 0xf0 ? 4 : byte[0] >= 0xe0 ? 3 : 2;
-    for (size_t i = 1; i < size; i++) {
-        if ((byte[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    bool is_overlong = (byte[0] == 0xe0 && byte[1] < 0xa0) || (byte[0] == 0xf0 && byte[1] < 0x90);
-    bool is_outside = (byte[0] == 0xed && byte[1] >= 0xa0) || (byte[0] == 0xf4 && byte[1] >= 0x90);
-    return is_overlong || is_outside ? 0 : size;
+    const int size = u8_strmblen((const uint8_t *)at);
+    return size > 0 ? (size_t)size : 0;
+}
+
+size_t text_columns(const char *text, size_t size)
+{
+    return (size_t)u8_width((const uint8_t *)text, size, "UTF-8");
 }
 
 /* The code of what is well-formed and no character for a reader: controls (C0, DEL, C1), U+FFFE and

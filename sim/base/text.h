@@ -25,6 +25,16 @@ void text_printf(struct text *text, const char *format, ...) __attribute__((form
 /* Bytes of the well-formed UTF-8 character at `at`; 0 when there is none (RFC 3629: no surrogates,
  * no overlong form). */
 size_t text_character(const char *at);
+/* The length at which a text can be cut between two characters, `length` or less. */
+static inline size_t text_boundary(const char *text, size_t length)
+{
+    while (length > 0 && ((unsigned char)text[length] & 0xc0) == 0x80) {
+        length--;
+    }
+    return length;
+}
+/* The width of these bytes in a terminal, without their control characters. */
+size_t text_columns(const char *text, size_t size);
 /* Adds a JSON string: in quotes, escaped (RFC 8259). Malformed UTF-8 becomes U+FFFD, and no control
  * character reaches a terminal. */
 void text_add_json(struct text *text, const char *string);

@@ -5,6 +5,7 @@
 #include "sim/cli/terminal.h"
 
 #include "sim/base/guard.h"
+#include "sim/base/text.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -19,16 +20,6 @@ void terminal_guard(void)
     stderr = guard_open(&errors, _IONBF);
 }
 
-/* Counts UTF-8 characters. */
-static uint32_t columns_of(const char *text, size_t size)
-{
-    uint32_t columns = 0;
-    for (size_t i = 0; i < size; i++) {
-        columns += ((unsigned char)text[i] & 0xc0) != 0x80 ? 1 : 0;
-    }
-    return columns;
-}
-
 void terminal_row(const struct terminal_row *row)
 {
     static const char spaces[] = " \t\n";
@@ -38,14 +29,14 @@ void terminal_row(const struct terminal_row *row)
     uint32_t line = 1;
     if (*row->name != '\0') {
         printf("  %s ", row->name);
-        column = 3 + columns_of(row->name, strlen(row->name));
+        column = 3 + (uint32_t)text_columns(row->name, strlen(row->name));
     }
     for (const char *at = row->text + strspn(row->text, spaces); *at != '\0';) {
         const size_t size = strcspn(at, spaces);
         const char *next = at + size + strspn(at + size, spaces);
         const bool may_cut = line == row->lines_max && *next != '\0';
         const size_t limit = COLUMNS - (may_cut ? strlen(ellipsis) : 0);
-        if (column > margin && column + 1 + columns_of(at, size) > limit) {
+        if (column > margin && column + 1 + (uint32_t)text_columns(at, size) > limit) {
             if (line++ == row->lines_max) {
                 printf("%s", ellipsis);
                 break;
@@ -55,7 +46,7 @@ void terminal_row(const struct terminal_row *row)
         }
         const uint32_t padding = column < margin ? margin - column : 0;
         printf("%*s %.*s", (int)padding, "", (int)size, at);
-        column += padding + 1 + columns_of(at, size);
+        column += padding + 1 + (uint32_t)text_columns(at, size);
         at = next;
     }
     printf("\n");

@@ -3,7 +3,9 @@
 
 #include "sim/base/base.h"
 #include "sim/base/json.h"
+#include "sim/base/order.h"
 #include "sim/base/url.h"
+#include "sim/client/html.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,70 +91,48 @@ static void from_json(const char *body, const char *path, struct text *value)
     free(string);
 }
 
-static void add_unescaped(struct text *value, const char *at, const char *end)
+static bool has_word(const char *words, size_t size, const char *word)
 {
-    while (at < end) {
-        char byte = *at++;
-        if (byte == '&' && strncmp(at, "amp;", strlen("amp;")) == 0) {
-            at += strlen("amp;");
-        } else if (byte == '&' && *at == '#') {
-            char *rest;
-            const long code = at[1] == 'x' ? strtol(at + 2, &rest, 16) : strtol(at + 1, &rest, 10);
-            if (*rest == ';' && code > 0 && code <= '~') {
-                byte = (char)code;
-                at = rest + 1;
-            }
+    for (const char *at = words; at < words + size; at += strspn(at, SPACE)) {
+        const size_t length = min_u64(strcspn(at, SPACE), (size_t)(words + size - at));
+        if (length == strlen(word) && strncmp(at, word, length) == 0) {
+            return true;
         }
-        text_add_bytes(value, &byte, 1);
-    }
-}
-
-bool capture_attribute(const char *at, const char *name, struct text *value)
-{
-    text_clear(value);
-    while (*at != '\0' && *at != '>' && *at != '<') {
-        const size_t length = strcspn(at, SPACE "=;<>");
-        const bool is_wanted = length == strlen(name) && strncasecmp(at, name, length) == 0;
-        at += length + strspn(at + length, SPACE ";");
-        if (*at == '=') {
-            at += 1 + strspn(at + 1, SPACE);
-            const bool is_quoted = *at == '"' || *at == '\'';
-            const char *start = at + is_quoted;
-            at = start + strcspn(start, !is_quoted ? SPACE ",;>" : *at == '"' ? "\"" : "'");
-            if (is_wanted) {
-                add_unescaped(value, start, at);
-                return true;
-            }
-            at += is_quoted && *at != '\0';
-        }
+        at += length;
     }
     return false;
 }
 
-/* True if the word is one of those in the attribute. */
-static bool has_word(const char *tag, const char *attribute, const char *word)
+/* Finds the element whose first attribute has the word, and takes its second or third one. */
+static void from_page(const char *body, const char *const attributes[3], const char *word,
+                      struct text *value)
 {
-    struct text words;
-    bool is_found = false;
-    text_init(&words);
-    (void)capture_attribute(tag, attribute, &words);
-    for (const char *at = text_of(&words); *at != '\0'; at += strspn(at, SPACE)) {
-        const size_t length = strcspn(at, SPACE);
-        is_found |= length == strlen(word) && strncmp(at, word, length) == 0;
-        at += length;
-    }
-    text_release(&words);
-    return is_found;
-}
-
-static void from_input(const char *body, const char *name, struct text *value)
-{
-    for (const char *at = strchr(body, '<'); at != NULL && value->length == 0;
-         at = strchr(at, '<')) {
-        if (has_word(++at, "name", name) && !capture_attribute(at, "value", value)) {
-            (void)capture_attribute(at, "content", value);
+    GumboOutput *page = html_open(body);
+    for (const GumboNode *at = page->root; at != NULL && value->length == 0; at = html_next(at)) {
+        const char *words = html_attribute(at, attributes[0]);
+        for (int i = 1; i < 3 && value->length == 0 && has_word(words, strlen(words), word); i++) {
+            text_add(value, html_attribute(at, attributes[i]));
         }
     }
+    html_close(page);
+}
+
+/* `at` follows the target of an entry in a Link header (RFC 8288, 3). */
+static bool has_relation(const char *at, const char *relation)
+{
+    while (*(at += strspn(at, SPACE)) == ';') {
+        at += strspn(at, SPACE ";");
+        const size_t length = strcspn(at, SPACE "=;,");
+        const bool is_relation = length == strlen("rel") && strncasecmp(at, "rel", length) == 0;
+        at += length + strspn(at + length, SPACE "=");
+        const char quote[] = {*at == '"' || *at == '\'' ? *at++ : '\0', '\0'};
+        const size_t size = strcspn(at, *quote != '\0' ? quote : SPACE ",;");
+        if (is_relation) {
+            return has_word(at, size, relation);
+        }
+        at += size + (*quote != '\0' && at[size] != '\0');
+    }
+    return false;
 }
 
 static void from_link(const struct capture_response *response, const char *relation,
@@ -164,17 +144,14 @@ static void from_link(const struct capture_response *response, const char *relat
         for (const char *at = strchr(text_of(&line), '<'); at != NULL; at = strchr(at, '<')) {
             const size_t length = strcspn(++at, ">");
             if (value->length == 0 && at[length] == '>' &&
-                has_word(at + length + 1, "rel", relation)) {
+                has_relation(at + length + 1, relation)) {
                 text_add_bytes(value, at, length);
             }
         }
     }
     text_release(&line);
-    for (const char *at = strchr(response->body, '<'); at != NULL && value->length == 0;
-         at = strchr(at, '<')) {
-        if (has_word(++at, "rel", relation)) {
-            (void)capture_attribute(at, "href", value);
-        }
+    if (value->length == 0) {
+        from_page(response->body, (const char *[]){"rel", "href", "href"}, relation, value);
     }
 }
 
@@ -203,7 +180,8 @@ bool capture_value(const struct spec_http_capture *capture, const struct capture
         from_cookie(cookies, capture->selector, value);
         break;
     case SPEC_CAPTURE_INPUT:
-        from_input(response->body, capture->selector, value);
+        from_page(response->body, (const char *[]){"name", "value", "content"}, capture->selector,
+                  value);
         break;
     case SPEC_CAPTURE_AFTER:
         from_text(response->body, capture->selector, value);

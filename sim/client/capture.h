@@ -22,8 +22,6 @@ struct capture_response {
 bool capture_header(const char **headers, const char *name, struct text *value);
 /* The value at a path such as "items.0.price" in valid JSON, or NULL. */
 const char *capture_json_at(const char *json, const char *path);
-/* Reads an attribute of an HTML tag, or a parameter of an entry in a Link header. */
-bool capture_attribute(const char *at, const char *name, struct text *value);
 /* False: the value is absent, empty, too long, or has a control character. */
 bool capture_value(const struct spec_http_capture *capture, const struct capture_response *response,
                    const struct text *cookies, struct text *value);

@@ -9,7 +9,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/host_view.h"
 #include "sim/base/mistakes.h"
-#include "sim/image/digest.h"
+#include "sim/base/sha256_sum.h"
 #include "sim/image/meter.h"
 
 #include <dirent.h>
@@ -28,7 +28,7 @@
 
 struct walk {
     struct tree *tree;
-    struct image_digest hash;
+    struct sha256_sum hash;
     struct import_meter meter;
     struct text path;
     struct err *err;
@@ -60,11 +60,11 @@ static void hash_entry(struct walk *walk, uint32_t depth, const char *name, uint
 {
     const struct pack_inode *attributes = tree_inode(walk->tree, inode);
     const uint64_t numbers[] = {depth, attributes->mode, attributes->size, strlen(name)};
-    image_digest_add(&walk->hash, name, strlen(name));
-    image_digest_add(&walk->hash, numbers, sizeof(numbers));
+    sha256_sum_add(&walk->hash, name, strlen(name));
+    sha256_sum_add(&walk->hash, numbers, sizeof(numbers));
     if (attributes->host_mode == 0) {
         const uint32_t owner[] = {attributes->user, attributes->group};
-        image_digest_add(&walk->hash, owner, sizeof(owner));
+        sha256_sum_add(&walk->hash, owner, sizeof(owner));
     }
 }
 
@@ -81,7 +81,7 @@ static bool copy_file(struct walk *walk, const struct stat *status, uint32_t *in
         is_fine =
             size >= 0 ? tree_append(walk->tree, walk->chunk, (size_t)size, walk->err) : fail(walk);
         if (is_fine) {
-            image_digest_add(&walk->hash, walk->chunk, (size_t)size);
+            sha256_sum_add(&walk->hash, walk->chunk, (size_t)size);
             import_meter_add(&walk->meter, (uint64_t)size);
         }
     }
@@ -96,7 +96,7 @@ static bool copy_link(struct walk *walk, const struct stat *status, uint32_t *in
         return fail(walk);
     }
     walk->chunk[length] = '\0';
-    image_digest_add(&walk->hash, walk->chunk, (size_t)length);
+    sha256_sum_add(&walk->hash, walk->chunk, (size_t)length);
     *inode = create(walk, status, S_IFLNK | 0777, walk->chunk);
     return true;
 }
@@ -201,7 +201,7 @@ bool host_files_pack(const char *path, bool keeps_permissions, struct tree *tree
     bool is_results = false;
     ASSERT(walk != NULL);
     walk->tree = tree;
-    image_digest_init(&walk->hash);
+    sha256_sum_init(&walk->hash);
     walk->meter = (struct import_meter){.action = "copying", .name = path};
     walk->err = err;
     walk->keeps_permissions = keeps_permissions;
@@ -226,7 +226,7 @@ bool host_files_pack(const char *path, bool keeps_permissions, struct tree *tree
         hash_entry(walk, 0, "", root);
     }
     (void)snprintf(tree->header.digest, PACK_DIGEST_SIZE, "sha256:%s",
-                   image_digest_finish(&walk->hash).hex);
+                   sha256_sum_finish(&walk->hash).hex);
     text_release(&walk->path);
     free(walk);
     return is_fine && tree_finish(tree, root, err);

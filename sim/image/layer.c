@@ -5,7 +5,7 @@
 #include "sim/image/layer.h"
 
 #include "sim/base/mistakes.h"
-#include "sim/image/digest.h"
+#include "sim/base/sha256_sum.h"
 #include "sim/image/libarchive.h"
 #include "sim/image/path.h"
 
@@ -32,8 +32,8 @@ struct reading {
     bool is_empty;       /* the decompressor has no entry to read */
     bool is_padded;
     uint64_t plain_bytes;
-    struct image_digest stored_hash;
-    struct image_digest plain_hash;
+    struct sha256_sum stored_hash;
+    struct sha256_sum plain_hash;
     char stored[CHUNK_BYTES];
     char plain[CHUNK_BYTES];
     char content[CHUNK_BYTES];
@@ -54,7 +54,7 @@ static la_ssize_t read_stored(struct archive *reader, void *context, const void 
     }
     rest->offset += size;
     rest->size -= size;
-    image_digest_add(&reading->stored_hash, reading->stored, size);
+    sha256_sum_add(&reading->stored_hash, reading->stored, size);
     import_meter_add(reading->meter, size);
     return (la_ssize_t)size;
 }
@@ -77,7 +77,7 @@ static la_ssize_t read_plain(struct archive *reader, void *context, const void *
             reading->failure = libarchive_error(reading->decompressor);
             return -1;
         }
-        image_digest_add(&reading->plain_hash, reading->plain, (size_t)size);
+        sha256_sum_add(&reading->plain_hash, reading->plain, (size_t)size);
     }
     reading->plain_bytes += size > 0 ? (uint64_t)size : 0;
     if (reading->plain_bytes > TREE_BYTES_MAX) {
@@ -365,8 +365,8 @@ static bool verify(struct reading *reading, const struct layer *layer, bool is_a
     }
     while (!is_hopeless && read_stored(NULL, reading, &data) > 0) {
     }
-    const struct sha256 stored = image_digest_finish(&reading->stored_hash);
-    const struct sha256 plain = image_digest_finish(&reading->plain_hash);
+    const struct sha256 stored = sha256_sum_finish(&reading->stored_hash);
+    const struct sha256 plain = sha256_sum_finish(&reading->plain_hash);
     if (is_hopeless ||
         (layer->digest != NULL && !check_digest("file", &stored, layer->digest, err))) {
         return false;
@@ -391,8 +391,8 @@ bool layer_apply(const struct layer *layer, struct image_archive *archive, struc
     reading->tree = tree;
     reading->meter = meter;
     reading->rest = member;
-    image_digest_init(&reading->stored_hash);
-    image_digest_init(&reading->plain_hash);
+    sha256_sum_init(&reading->stored_hash);
+    sha256_sum_init(&reading->plain_hash);
     reading->tar = libarchive_new_tar();
     if (image_archive_is_compressed(member.file, member.offset)) {
         open_decompressor(reading);

@@ -18,7 +18,7 @@
 #ifndef SQUALL_IMAGE_RUN_BUNDLE_FORMAT_H
 #define SQUALL_IMAGE_RUN_BUNDLE_FORMAT_H
 
-#include "sim/image/digest.h"
+#include "sim/base/sha256_sum.h"
 #include "sim/image/run_bundle.h"
 
 #include <string.h>
@@ -49,15 +49,15 @@ struct run_bundle_member {
 };
 
 /* The checksum covers this and then the contents of each member. */
-static inline void run_bundle_hash_member(struct image_digest *hash,
+static inline void run_bundle_hash_member(struct sha256_sum *hash,
                                           const struct run_bundle_member *member)
 {
     const uint64_t numbers[] = {member->original[0] != '\0' ? 0 : member->mode,
                                 (uint64_t)member->modified_s, member->size};
-    image_digest_add(hash, member->name, strlen(member->name) + 1);
-    image_digest_add(hash, member->target, strlen(member->target) + 1);
-    image_digest_add(hash, member->original, strlen(member->original) + 1);
-    image_digest_add(hash, numbers, sizeof(numbers));
+    sha256_sum_add(hash, member->name, strlen(member->name) + 1);
+    sha256_sum_add(hash, member->target, strlen(member->target) + 1);
+    sha256_sum_add(hash, member->original, strlen(member->original) + 1);
+    sha256_sum_add(hash, numbers, sizeof(numbers));
 }
 
 #endif

@@ -20,7 +20,7 @@
 
 struct writer {
     struct archive *archive;
-    struct image_digest hash;
+    struct sha256_sum hash;
     struct import_meter meter;
     struct map originals; /* the index of each file's first name, by its identity */
     struct seen_files seen;
@@ -65,7 +65,7 @@ static bool put_data(struct writer *writer, const void *data, size_t size)
 {
     for (size_t at = 0; at < size; at += RUN_BUNDLE_CHUNK_BYTES) {
         const size_t part = size - at < RUN_BUNDLE_CHUNK_BYTES ? size - at : RUN_BUNDLE_CHUNK_BYTES;
-        image_digest_add(&writer->hash, (const char *)data + at, part);
+        sha256_sum_add(&writer->hash, (const char *)data + at, part);
         import_meter_add(&writer->meter, part);
         if (libarchive.write_data(writer->archive, (const char *)data + at, part) !=
             (ssize_t)part) {
@@ -271,7 +271,7 @@ static bool put_all(struct writer *writer, int file, const struct run_bundle *bu
         is_fine = put_file(writer, i);
     }
     is_fine = is_fine && put_images(writer);
-    const struct sha256 checksum = image_digest_finish(&writer->hash);
+    const struct sha256 checksum = sha256_sum_finish(&writer->hash);
     return is_fine && put_bytes(writer, RUN_BUNDLE_CHECKSUM, checksum.hex, strlen(checksum.hex)) &&
            (libarchive.write_close(writer->archive) == ARCHIVE_OK || fail(writer));
 }
@@ -290,7 +290,7 @@ bool run_bundle_write(int file, const struct run_bundle *bundle,
                             .arena = arena,
                             .err = err};
     ASSERT(writer.archive != NULL);
-    image_digest_init(&writer.hash);
+    sha256_sum_init(&writer.hash);
     map_init(&writer.originals);
     seen_files_init(&writer.seen, arena);
     vec_init(&writer.images, sizeof(struct store_answer), UINT32_MAX);

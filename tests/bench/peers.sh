@@ -34,7 +34,7 @@ build() {
 build_all() {
     # shellcheck disable=SC2046  # file names without blanks
     build phold_squall "${CC:-cc}" -std=gnu23 -O2 -D_GNU_SOURCE= -ffp-contract=off -iquote . \
-        "$peers/phold_squall.c" $(ls sim/core/sched*.c sim/base/*.c) -lxxhash -lmd -lm
+        "$peers/phold_squall.c" $(ls sim/core/sched*.c sim/base/*.c) -lxxhash -lhogweed -lnettle -lunistring -lm
     build phold_ns3 "${CXX:-c++}" -std=gnu++23 -O2 -iquote . "$peers/phold_ns3.cc" -lns3-core
     build phold_simgrid "${CXX:-c++}" -std=gnu++23 -O2 -iquote . "$peers/phold_simgrid.cc" -lsimgrid
     # Debian's Python: another one on the path would not see Debian's SimPy.

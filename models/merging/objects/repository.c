@@ -9,7 +9,8 @@
  * Deliberately not supported: packs, packed refs, alternates, reflogs. */
 #include "repository.h"
 
-#include <sha1.h>
+#include <nettle/sha1.h>
+#include <nettle/version.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <zlib.h>
@@ -126,23 +127,30 @@ static void keep(struct repository *repository, const struct object_name *name,
     }
 }
 
+static void hash_after(const char *header, size_t header_size, const void *data, size_t size,
+                       struct object_name *name)
+{
+    struct sha1_ctx context;
+    sha1_init(&context);
+    sha1_update(&context, header_size, (const uint8_t *)header);
+    sha1_update(&context, size, data);
+#if NETTLE_VERSION_MAJOR < 4
+    sha1_digest(&context, SHA1_DIGEST_SIZE, name->bytes);
+#else
+    sha1_digest(&context, name->bytes);
+#endif
+}
+
 static void hash(const void *data, size_t size, struct object_name *name)
 {
-    SHA1_CTX context;
-    SHA1Init(&context);
-    SHA1Update(&context, data, size);
-    SHA1Final(name->bytes, &context);
+    hash_after("", 0, data, size, name);
 }
 
 void repository_name(const struct object *object, struct object_name *name)
 {
-    SHA1_CTX context;
     char header[HEADER_MAX];
     int length = snprintf(header, sizeof(header), "%s %zu", kind_names[object->kind], object->size);
-    SHA1Init(&context);
-    SHA1Update(&context, (const uint8_t *)header, (size_t)length + 1);
-    SHA1Update(&context, object->data, object->size);
-    SHA1Final(name->bytes, &context);
+    hash_after(header, (size_t)length + 1, object->data, object->size, name);
 }
 
 static void deflate_all(struct repository *repository, const struct object *plain,

@@ -69,17 +69,24 @@ static struct web_request form_for(const struct explore_site *site, enum role ro
         explore_add_path(&pages, arena_printf(arena, "/%s", role_words[role][i]));
     }
     explore_add_path(&pages, "/");
-    for (uint32_t i = 0; i < pages.count; i++) {
+    struct web_request found = {0};
+    struct vec forms;
+    vec_init(&forms, sizeof(found), UINT32_MAX);
+    for (uint32_t i = 0; i < pages.count && found.path == NULL; i++) {
         struct web_session session = site->session;
         const char *html = web_send(&session, &(struct web_request){.path = pages.items[i]}).body;
-        for (struct web_request form; web_form_next(arena, &html, pages.items[i], &form);) {
-            if (web_has_password(arena, &form) && web_is_plain_path(form.path) &&
-                !web_matches(form.path, role_paths[role == ROLE_REGISTER])) {
-                return form;
+        vec_clear(&forms);
+        web_form_fill_all(arena, html, pages.items[i], &forms);
+        for (uint32_t k = 0; k < forms.count && found.path == NULL; k++) {
+            const struct web_request *form = vec_at(&forms, k);
+            if (web_has_password(arena, form) && web_is_plain_path(form->path) &&
+                !web_matches(form->path, role_paths[role == ROLE_REGISTER])) {
+                found = *form;
             }
         }
     }
-    return (struct web_request){0};
+    vec_release(&forms);
+    return found;
 }
 
 /* --------------------------------------------------------------------------------- usual paths */

@@ -1,35 +1,24 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/import/web/web_form.h"
 
-#include "sim/client/capture.h"
+#include "sim/client/html.h"
 #include "sim/import/web/openapi.h"
 
 #include <string.h>
 
-static const char *attribute(struct arena *arena, const char *tag, const char *name)
+static bool is_a(const GumboNode *element, GumboTag tag)
 {
-    struct text value;
-    text_init(&value);
-    (void)capture_attribute(tag + 1, name, &value);
-    return text_finish(&value, arena);
+    return element->v.element.tag == tag;
 }
 
-/* The next tag that matches, or else the end of the text. */
-static const char *next_tag(const char *at, const char *patterns)
+static const char *value_of(struct arena *arena, const GumboNode *field)
 {
-    while (*(at += strcspn(at, "<")) != '\0' && !web_matches(at + 1, patterns)) {
-        at++;
-    }
-    return at;
-}
-
-static const char *value_of(struct arena *arena, const char *tag)
-{
-    const char *type = attribute(arena, tag, "type");
-    const char *value = attribute(arena, tag, "value");
-    if (web_matches(tag, "<select*")) {
-        while (*value == '\0' && web_matches(tag = next_tag(tag + 1, "option*|/select*"), "<o*")) {
-            value = attribute(arena, tag, "value");
+    const char *type = html_attribute(field, "type");
+    const char *value = html_attribute(field, "value");
+    if (is_a(field, GUMBO_TAG_SELECT)) {
+        for (const GumboNode *option = html_next(field);
+             *value == '\0' && html_is_inside(option, field); option = html_next(option)) {
+            value = html_attribute(option, "value");
         }
         return value;
     }
@@ -38,30 +27,47 @@ static const char *value_of(struct arena *arena, const char *tag)
                ? "1"
                : openapi_sample(arena, web_matches(type, "password|email|date|url")
                                            ? type
-                                           : attribute(arena, tag, "name"));
+                                           : html_attribute(field, "name"));
 }
 
-bool web_form_next(struct arena *arena, const char **html, const char *path,
-                   struct web_request *request)
+static bool is_sent(const GumboNode *element)
 {
-    const char *tag = next_tag(*html, "form*");
-    if (*tag == '\0') {
-        return false;
-    }
-    const char *action = attribute(arena, tag, "action");
+    const bool is_field = is_a(element, GUMBO_TAG_INPUT) || is_a(element, GUMBO_TAG_TEXTAREA) ||
+                          is_a(element, GUMBO_TAG_SELECT) || is_a(element, GUMBO_TAG_BUTTON);
+    return is_field && *html_attribute(element, "name") != '\0' &&
+           !web_matches(html_attribute(element, "type"), "file|reset");
+}
+
+static struct web_request fill_in(struct arena *arena, const GumboNode *form, const char *path)
+{
+    /* HTML closes a form at once if it begins between the rows of a table. It still has their
+     * fields. */
+    const GumboNode *whole = form->v.element.children.length > 0 ? form : form->parent;
     struct web_pairs fields = {0};
-    while (*(tag = next_tag(tag + 1, "input*|textarea*|select*|button*|/form*")) != '\0' &&
-           tag[1] != '/') {
-        const char *name = attribute(arena, tag, "name");
-        if (*name != '\0' && !web_matches(attribute(arena, tag, "type"), "file|reset")) {
-            (void)web_set(&fields, name, value_of(arena, tag));
+    for (const GumboNode *at = html_next(form);
+         html_is_inside(at, whole) && !is_a(at, GUMBO_TAG_FORM); at = html_next(at)) {
+        if (is_sent(at)) {
+            (void)web_set(&fields, arena_strdup(arena, html_attribute(at, "name")),
+                          arena_strdup(arena, value_of(arena, at)));
         }
     }
-    *html = tag;
-    *request = (struct web_request){
+    const char *action = html_attribute(form, "action");
+    struct web_request request = {
         .method = "POST",
-        .path = strchr("#", *action) != NULL ? path : web_resolve(arena, action, path)};
-    web_set_body(arena, request, &fields, false);
-    (void)web_set(&request->headers, "Referer", arena_printf(arena, "http://localhost%s", path));
-    return true;
+        .path = strchr("#", *action) != nullptr ? path : web_resolve(arena, action, path)};
+    web_set_body(arena, &request, &fields, false);
+    (void)web_set(&request.headers, "Referer", arena_printf(arena, "http://localhost%s", path));
+    return request;
+}
+
+void web_form_fill_all(struct arena *arena, const char *html, const char *path,
+                       struct vec *requests)
+{
+    GumboOutput *page = html_open(html);
+    for (const GumboNode *at = page->root; at != nullptr; at = html_next(at)) {
+        if (is_a(at, GUMBO_TAG_FORM)) {
+            *(struct web_request *)vec_push(requests) = fill_in(arena, at, path);
+        }
+    }
+    html_close(page);
 }

@@ -4,10 +4,11 @@
 #ifndef SQUALL_IMPORT_WEB_FORM_H
 #define SQUALL_IMPORT_WEB_FORM_H
 
+#include "sim/base/vec.h"
 #include "sim/import/web/web.h"
 
-/* Reads the next form of the page at `path`, and moves `*html` past it. False: there is none. */
-bool web_form_next(struct arena *arena, const char **html, const char *path,
-                   struct web_request *request);
+/* Appends a struct web_request for each form of the page at `path`. */
+void web_form_fill_all(struct arena *arena, const char *html, const char *path,
+                       struct vec *requests);
 
 #endif

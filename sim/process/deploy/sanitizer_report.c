@@ -36,9 +36,7 @@ static bool starts(const char *text, const char *prefix)
 static void copy(char *to, size_t room, const char *from, size_t length)
 {
     length = strnlen(from, length < room ? length : room - 1);
-    while (length > 0 && ((unsigned char)from[length] & 0xc0) == 0x80) {
-        length--;
-    }
+    length = text_boundary(from, length);
     memcpy(to, from, length);
     to[length] = '\0';
 }

@@ -29,9 +29,10 @@ static bool is_among(const char *file, const char *const *prefixes)
 static const char *const system_files[] = {"libc.so",     "ld-linux",   "libpthread.so",
                                            "libgcc_s.so", "linux-vdso", NULL};
 /* The Makefile's LIBS, without the Raft libraries, which only models call. */
-static const char *const dependencies[] = {"libyaml", "libgsl",     "libsqlite3.",     "libmd.",
-                                           "libz.",   "libxxhash.", "libhttp_parser.", "libresolv.",
-                                           "libm.",   NULL};
+static const char *const dependencies[] = {
+    "libyaml",    "libgsl",          "libsqlite3.", "libnettle.",    "libhogweed.", "libz.",
+    "libxxhash.", "libhttp_parser.", "libgumbo.",   "libunistring.", "libresolv.",  "libm.",
+    NULL};
 
 /* Finds the function that contains the address in a symbol table. The address is relative to the
  * file's base. */

@@ -9,7 +9,7 @@ cp "$root/models/example/applied-index.yaml" .
 expect 0 ' atomic=false +25 +([5-9]|1[0-5]) ' ' atomic=true +25 +0 ' -- squall run applied-index.yaml --seed 1..25
 # A type of values that merge in their own way.
 plugin -O0 -fvisibility=hidden -o highest.so "$root/models/example/highest.c" "$root"/models/merging/merge/*.c "$root"/models/merging/branch/*.c \
-    "$root"/models/merging/objects/*.c "$root/models/merging/cells.c" -lz -lmd
+    "$root"/models/merging/objects/*.c "$root/models/merging/cells.c" -lz -lnettle
 cp "$root/models/example/highest.yaml" .
 expect 0 'branch.conflicts.* 0 +type=highest' '^    conflicts: [0-9]+ .* type=register$' '^PASS' -- \
     squall run highest.yaml --seed 1

@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Hashing is most of an import's work. Unlike libmd, Nettle uses the CPU's SHA instructions. */
-#include "sim/image/digest.h"
+ * Hashing is most of an image import's work. Nettle uses the CPU's SHA instructions. */
+#include "sim/base/sha256_sum.h"
 
 #include <nettle/version.h>
 #include <stdio.h>
 
-void image_digest_init(struct image_digest *digest)
+void sha256_sum_init(struct sha256_sum *digest)
 {
     sha256_init(&digest->context);
 }
 
-void image_digest_add(struct image_digest *digest, const void *data, size_t size)
+void sha256_sum_add(struct sha256_sum *digest, const void *data, size_t size)
 {
     sha256_update(&digest->context, size, data);
 }
 
-struct sha256 image_digest_finish(struct image_digest *digest)
+struct sha256 sha256_sum_finish(struct sha256_sum *digest)
 {
     uint8_t bytes[SHA256_DIGEST_SIZE];
     struct sha256 result;
