@@ -219,7 +219,9 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
     const bool is_accepted = values[AT_KNOWN].integer != 0;
     const bool is_first = values[AT_FIRST].integer != 0;
     const bool is_death = values[AT_TIME].type == RESULTS_NULL;
-    const char *signature = is_death ? check : values[AT_SIGNATURE].text;
+    /* A death or an episode's failure has no signature apart from the name of its check. */
+    const char *signature =
+        values[AT_SIGNATURE].type == RESULTS_NULL ? check : values[AT_SIGNATURE].text;
     const struct standing standing =
         is_accepted ? (struct standing){0}
                     : judging_standing(judging, row->cell, check,
