@@ -19,7 +19,7 @@ struct format {
 };
 
 /* NULL: `err` names the nearest format, or all of them. */
-const struct format *format_find(const char *name, struct err *err);
+[[nodiscard]] const struct format *format_find(const char *name, struct err *err);
 /* In the order of formats.def; NULL after the last one. */
 const struct format *format_at(uint32_t index);
 /* Appends the document. An exit status that no claim explains (the campaign was interrupted, or

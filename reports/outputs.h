@@ -33,14 +33,14 @@ struct outputs {
 };
 
 /* Takes the argument of one --format, which must outlive `outputs`. False: it is wrong. */
-bool outputs_add(struct outputs *outputs, const char *argument, struct err *err);
+[[nodiscard]] bool outputs_add(struct outputs *outputs, const char *argument, struct err *err);
 /* Opens the files, so that a wrong path is found before anything runs. Call outputs_release also
  * when it fails. */
-bool outputs_open(struct outputs *outputs, struct err *err);
+[[nodiscard]] bool outputs_open(struct outputs *outputs, struct err *err);
 /* Writes all documents. A file gets its final name once it is complete. On failure, reports
  * ERR_SYSTEM for the first file that could not be written; the others are still written. */
-bool outputs_write(struct outputs *outputs, const struct outcome *outcomes, uint32_t count,
-                   struct err *err);
+[[nodiscard]] bool outputs_write(struct outputs *outputs, const struct outcome *outcomes,
+                                 uint32_t count, struct err *err);
 /* Removes incomplete files. */
 void outputs_release(struct outputs *outputs);
 

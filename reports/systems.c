@@ -92,9 +92,8 @@ static const struct systems_point *last_point(const struct systems_curve *curve)
     return &curve->points[curve->point_count - 1];
 }
 
-static const char *say_failures(struct arena *arena, const struct systems_curve *curve)
+static const char *say_failures(struct arena *, const struct systems_curve *curve)
 {
-    (void)arena;
     return curve->failures;
 }
 
@@ -122,10 +121,9 @@ static const char *say_spared(struct arena *arena, const struct systems_curve *c
     return *names == '\0' ? "" : arena_printf(arena, "The nodes of %s never fail.", names);
 }
 
-static const char *say_status(struct arena *arena, const struct systems_curve *curve)
+static const char *say_status(struct arena *, const struct systems_curve *curve)
 {
     const struct outcome *outcome = curve->outcome;
-    (void)arena;
     return outcome->missing > 0   ? "The campaign is incomplete."
            : outcome->status != 0 ? "The campaign did not pass."
                                   : "";

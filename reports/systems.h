@@ -36,16 +36,17 @@ struct systems {
 
 /* The campaigns must outlive the result. Fails with ERR_INPUT if one of them has no downtime
  * estimate, or if there are too many curves. Call systems_release in either case. */
-bool systems_load(struct systems *systems, const struct report_campaign *campaigns, uint32_t count,
-                  struct err *err);
+[[nodiscard]] bool systems_load(struct systems *systems, const struct report_campaign *campaigns,
+                                uint32_t count, struct err *err);
 void systems_release(struct systems *systems);
 /* "8.4 seconds", with "at least" or "at most" if the value is only a bound. */
 const char *systems_downtime_text(struct systems *systems, const struct outcome_downtime *row);
 
 /* Writes the data and the script of the chart SYSTEMS_CHART (plot/plot_systems.c). */
-bool systems_plot(struct systems *systems, const struct report_options *options, struct err *err);
+[[nodiscard]] bool systems_plot(struct systems *systems, const struct report_options *options,
+                                struct err *err);
 /* Writes index.html (html/systems_page.c). */
-bool systems_page(struct systems *systems, const struct report_options *options, bool has_chart,
-                  struct err *err);
+[[nodiscard]] bool systems_page(struct systems *systems, const struct report_options *options,
+                                bool has_chart, struct err *err);
 
 #endif

@@ -108,9 +108,8 @@ void coordination_on_life(struct check *check, const struct sq_life_event *life)
     disturb(check, life->time, life->time);
 }
 
-void coordination_on_role(struct check *check, sq_node node, sq_time time, enum sq_role role)
+void coordination_on_role(struct check *check, sq_node, sq_time time, enum sq_role)
 {
-    (void)node, (void)role;
     disturb(check, time, time);
 }
 

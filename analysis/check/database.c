@@ -133,35 +133,30 @@ static int file_close(sqlite3_file *base)
     return SQLITE_OK;
 }
 
-static int do_nothing(sqlite3_file *base, int argument)
+static int do_nothing(sqlite3_file *, int)
 {
-    (void)base, (void)argument;
     return SQLITE_OK;
 }
 
 /* The process that had locks is not there. */
-static int find_no_lock(sqlite3_file *base, int *is_reserved)
+static int find_no_lock(sqlite3_file *, int *is_reserved)
 {
-    (void)base;
     *is_reserved = 0;
     return SQLITE_OK;
 }
 
-static int control_nothing(sqlite3_file *base, int operation, void *argument)
+static int control_nothing(sqlite3_file *, int, void *)
 {
-    (void)base, (void)operation, (void)argument;
     return SQLITE_NOTFOUND;
 }
 
-static int sector_size(sqlite3_file *base)
+static int sector_size(sqlite3_file *)
 {
-    (void)base;
     return 4096;
 }
 
-static int characteristics(sqlite3_file *base)
+static int characteristics(sqlite3_file *)
 {
-    (void)base;
     return 0;
 }
 
@@ -208,10 +203,9 @@ static int vfs_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *base, int 
     return SQLITE_OK;
 }
 
-static int vfs_delete(sqlite3_vfs *vfs, const char *name, int is_synced)
+static int vfs_delete(sqlite3_vfs *vfs, const char *name, int)
 {
     struct database_file *file = find_file(vfs->pAppData, name);
-    (void)is_synced;
     if (file == NULL || !file->is_there) {
         return SQLITE_IOERR_DELETE_NOENT;
     }
@@ -227,23 +221,20 @@ static int vfs_access(sqlite3_vfs *vfs, const char *name, int flags, int *result
     return SQLITE_OK;
 }
 
-static int vfs_full_pathname(sqlite3_vfs *vfs, const char *name, int size, char *result)
+static int vfs_full_pathname(sqlite3_vfs *, const char *name, int size, char *result)
 {
-    (void)vfs;
     const int length = snprintf(result, (size_t)size, "%s", name);
     return length >= 0 && length < size ? SQLITE_OK : SQLITE_CANTOPEN;
 }
 
-static int vfs_randomness(sqlite3_vfs *vfs, int size, char *data)
+static int vfs_randomness(sqlite3_vfs *, int size, char *data)
 {
-    (void)vfs;
     memset(data, 0, (size_t)size);
     return size;
 }
 
-static int vfs_sleep(sqlite3_vfs *vfs, int microseconds)
+static int vfs_sleep(sqlite3_vfs *, int microseconds)
 {
-    (void)vfs;
     return microseconds;
 }
 
@@ -263,9 +254,8 @@ static int vfs_time_days(sqlite3_vfs *vfs, double *now)
     return code;
 }
 
-static int vfs_last_error(sqlite3_vfs *vfs, int size, char *text)
+static int vfs_last_error(sqlite3_vfs *, int size, char *text)
 {
-    (void)vfs;
     if (size > 0) {
         text[0] = '\0';
     }

@@ -38,8 +38,8 @@ struct database {
 /* Opens `file`, or the node's only database if it is NULL. Call it between events, while `look` is
  * valid. Writes to the connection are allowed and discarded. Fails if there is no such database;
  * `err` is then set and nothing is open. */
-bool database_open(struct database *database, const struct sq_look *look, sq_node node,
-                   const char *file, struct err *err);
+[[nodiscard]] bool database_open(struct database *database, const struct sq_look *look,
+                                 sq_node node, const char *file, struct err *err);
 void database_close(struct database *database);
 
 #endif

@@ -218,10 +218,9 @@ static bool is_reading(uint32_t kind)
 }
 
 /* A scan covers many keys, so any earlier update counts. */
-static void note_update_access(struct evidence *evidence, const struct sq_operation *operation,
+static void note_update_access(struct evidence *evidence, const struct sq_operation *,
                                uint32_t kind, uint64_t key)
 {
-    (void)operation;
     if (is_reading(kind) && (kind == SQ_STEP_SCAN ? evidence->updated.count > 0
                                                   : map_find(&evidence->updated, key) != NULL)) {
         evidence->has_read_update = true;

@@ -48,11 +48,10 @@ static bool is_steady(const char *function)
     return true;
 }
 
-static int authorize(void *context, int action, const char *one, const char *other,
-                     const char *database, const char *trigger)
+static int authorize(void *context, int action, const char *one, const char *other, const char *,
+                     const char *)
 {
     struct statement *statement = context;
-    (void)database, (void)trigger;
     switch (action) {
     case SQLITE_SELECT:
     case SQLITE_READ:

@@ -20,12 +20,12 @@ struct statement {
 
 /* Sets `err` on failure. Until statement_finish, the connection is reserved for this statement, and
  * the struct must not move. */
-bool statement_prepare(struct statement *statement, sqlite3 *connection, const char *sql,
-                       struct err *err);
+[[nodiscard]] bool statement_prepare(struct statement *statement, sqlite3 *connection,
+                                     const char *sql, struct err *err);
 /* Returns the result of sqlite3_step, or SQLITE_INTERRUPT at the step limit. */
 int statement_step(const struct statement *statement);
 void statement_finish(struct statement *statement);
 /* Validates a statement as far as possible without its tables. */
-bool statement_check(const char *sql, struct err *err);
+[[nodiscard]] bool statement_check(const char *sql, struct err *err);
 
 #endif

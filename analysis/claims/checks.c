@@ -206,9 +206,8 @@ static void sum_checks(struct judging *judging)
 
 /* --------------------------------------------------------------------------------------- probes */
 
-static void take_probe(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_probe(struct judging *judging, uint32_t, const struct results_row *row)
 {
-    (void)cell;
     struct outcome_check *total = total_named(judging->outcome, row->values[1].text);
     if (total != NULL && strcmp(total->topic, "sometimes") == 0) {
         total->runs += row->values[2].integer;

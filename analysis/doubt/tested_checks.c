@@ -103,11 +103,10 @@ void observe_threshold(struct testing *testing, struct part *part, const struct 
 /* ---------------------------------------------------------------------------------- assertions */
 
 /* The runs announce the assertions. One hit in any cell is enough, so the first cell has them. */
-void list_assertion(struct testing *testing, const struct run_spec *spec)
+void list_assertion(struct testing *testing, const struct run_spec *)
 {
     const struct outcome_reach *reach = testing->judging->outcome->reach;
     const size_t length = strlen(SPEC_ANTITHESIS_PREFIX);
-    (void)spec;
     for (uint32_t i = 0; testing->cell == 0 && reach != NULL && i < reach->probe_count; i++) {
         if (strncmp(reach->probes[i].name, SPEC_ANTITHESIS_PREFIX, length) == 0) {
             testing_add(testing, (struct part){.name = reach->probes[i].name + length, .index = i});
@@ -115,10 +114,9 @@ void list_assertion(struct testing *testing, const struct run_spec *spec)
     }
 }
 
-void observe_assertion(struct testing *testing, struct part *part, const struct run_spec *spec)
+void observe_assertion(struct testing *testing, struct part *part, const struct run_spec *)
 {
     const struct reach_probe *probe = &testing->judging->outcome->reach->probes[part->index];
-    (void)spec;
     part->state = probe->runs > 0 ? PART_CLEARED : PART_UNTESTED;
     part->claim = testing_claim(testing, OUTCOME_PROBE, OUTCOME_WHOLE, probe->name);
     part->gap = arena_printf(testing->arena, "no run reached the assertion '%s', or found it true",
@@ -135,10 +133,9 @@ void list_scenario(struct testing *testing, const struct run_spec *spec)
 }
 
 /* A run with an unfinished or failed workload has no note, because that is reported itself. */
-void observe_scenario(struct testing *testing, struct part *part, const struct run_spec *spec)
+void observe_scenario(struct testing *testing, struct part *part, const struct run_spec *)
 {
     const struct observation *seen = testing_observation(testing, part);
-    (void)spec;
     if (testing_explain(testing, part) == NULL) {
         part->state = seen != NULL && seen->max > 0 ? PART_CLEARED : PART_EXCUSED;
     }

@@ -232,9 +232,8 @@ void list_restart(struct testing *testing, const struct run_spec *spec)
     }
 }
 
-void observe_restart(struct testing *testing, struct part *part, const struct run_spec *spec)
+void observe_restart(struct testing *testing, struct part *part, const struct run_spec *)
 {
-    (void)spec;
     if (testing_explain(testing, part)->runs < testing->judging->outcome->cells[part->cell].runs) {
         part->state = PART_CLEARED;
     }

@@ -32,10 +32,9 @@ void list_service(struct testing *testing, const struct run_spec *spec)
 }
 
 /* A program that also completes without a fault is a job. */
-void observe_service(struct testing *testing, struct part *part, const struct run_spec *spec)
+void observe_service(struct testing *testing, struct part *part, const struct run_spec *)
 {
     const int64_t lowest = lowest_of(testing, part);
-    (void)spec;
     if (testing->judging->outcome->cells[part->cell].pass == 0) {
         part->state = PART_EXCUSED;
     } else if (lowest >= SERVICE_RUNNING ||
@@ -65,9 +64,8 @@ void list_workload(struct testing *testing, const struct run_spec *spec)
     }
 }
 
-void observe_workload(struct testing *testing, struct part *part, const struct run_spec *spec)
+void observe_workload(struct testing *testing, struct part *part, const struct run_spec *)
 {
-    (void)spec;
     if (testing_explain(testing, part) == NULL &&
         (lowest_of(testing, part) > 0 || !testing_has_observations(testing, part->cell))) {
         part->state = PART_CLEARED;
@@ -83,9 +81,8 @@ void list_measurement(struct testing *testing, const struct run_spec *spec)
     }
 }
 
-void observe_measurement(struct testing *testing, struct part *part, const struct run_spec *spec)
+void observe_measurement(struct testing *testing, struct part *part, const struct run_spec *)
 {
-    (void)spec;
     if (testing_observation(testing, part) != NULL) {
         part->state = PART_CLEARED;
     } else {
@@ -96,10 +93,9 @@ void observe_measurement(struct testing *testing, struct part *part, const struc
 /* ------------------------------------------------------------------------------- test commands */
 
 /* The runs find the commands in the images. */
-void list_command(struct testing *testing, const struct run_spec *spec)
+void list_command(struct testing *testing, const struct run_spec *)
 {
     const struct outcome_reach *reach = testing->judging->outcome->reach;
-    (void)spec;
     for (uint32_t i = 0; reach != NULL && i < reach->command_count; i++) {
         const struct part part = {.kind = PART_UNTESTED_COMMAND,
                                   .cell = testing->cell,

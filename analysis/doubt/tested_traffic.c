@@ -361,9 +361,8 @@ void list_policy(struct testing *testing, const struct run_spec *spec)
 }
 
 /* The client notes each request that it exempts from the policy. */
-void observe_policy(struct testing *testing, struct part *part, const struct run_spec *spec)
+void observe_policy(struct testing *testing, struct part *part, const struct run_spec *)
 {
-    (void)spec;
     if (testing_explain(testing, part) == NULL) {
         part->state =
             testing->judging->outcome->cells[part->cell].attempts > 0 ? PART_CLEARED : PART_EXCUSED;

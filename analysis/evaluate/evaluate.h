@@ -11,13 +11,15 @@ struct point_ramp;
 /* Evaluates the stored runs of the requested cells. It prints and stores nothing. The outcome
  * refers to strings of `asked`, which must outlive it. On failure `err` is set, and there is
  * nothing to release. */
-bool outcome_judge(struct results *results, const struct asked *asked, struct outcome *outcome,
-                   struct err *err);
+[[nodiscard]] bool outcome_judge(struct results *results, const struct asked *asked,
+                                 struct outcome *outcome, struct err *err);
 /* The same for the points of an experiment (points.h). */
-bool outcome_judge_points(struct results *results, const struct asked *asked,
-                          const struct point_ramp *ramps, struct outcome *outcome, struct err *err);
+[[nodiscard]] bool outcome_judge_points(struct results *results, const struct asked *asked,
+                                        const struct point_ramp *ramps, struct outcome *outcome,
+                                        struct err *err);
 /* Adds the failure stories that the results file has so far. */
-bool outcome_load_stories(struct outcome *outcome, struct results *results, struct err *err);
+[[nodiscard]] bool outcome_load_stories(struct outcome *outcome, struct results *results,
+                                        struct err *err);
 /* True if the stored story of the failure's run is about that failure. */
 bool outcome_has_story(const struct outcome *outcome, struct results *results,
                        const struct outcome_failure *failure);
@@ -27,7 +29,7 @@ void outcome_init_failed(struct outcome *outcome, const char *scenario, const ch
 /* Stores the requested work and its claims in the results file, outside any digest. `is_whole`: all
  * runs of the cells were evaluated, so threshold values and decomposition terms are also stored as
  * rows of the cells. */
-bool outcome_store(struct results *results, const struct asked *asked,
-                   const struct outcome *outcome, bool is_whole, struct err *err);
+[[nodiscard]] bool outcome_store(struct results *results, const struct asked *asked,
+                                 const struct outcome *outcome, bool is_whole, struct err *err);
 
 #endif

@@ -28,7 +28,8 @@ struct point_doubts {
 
 /* A cell with the id 0 was not run. `ramps` has one entry for each cell, or is NULL if the runs are
  * recovery tests. */
-bool points_judge(struct results *results, const struct asked *asked,
-                  const struct point_ramp *ramps, struct point_doubts *doubts, struct err *err);
+[[nodiscard]] bool points_judge(struct results *results, const struct asked *asked,
+                                const struct point_ramp *ramps, struct point_doubts *doubts,
+                                struct err *err);
 
 #endif

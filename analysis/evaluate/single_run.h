@@ -15,12 +15,12 @@ struct single_run {
 };
 
 /* Appends a line to `lines` for each doubt that makes the run unknown. */
-bool single_run_judge(const struct run_spec *spec, const struct run_result *result,
-                      struct single_run *judged, struct text *lines, struct err *err);
+[[nodiscard]] bool single_run_judge(const struct run_spec *spec, const struct run_result *result,
+                                    struct single_run *judged, struct text *lines, struct err *err);
 /* For a run that still passes after that, names the warnings of a campaign of this seed, and its
  * doubts that other runs could clear. Appends a line for each to `lines`, and its name to `json`,
  * as the items of an array. The run must have had all its stages. */
-bool single_run_warn(const struct run_spec *spec, const struct run_result *result,
-                     struct text *lines, struct text *json, struct err *err);
+[[nodiscard]] bool single_run_warn(const struct run_spec *spec, const struct run_result *result,
+                                   struct text *lines, struct text *json, struct err *err);
 
 #endif

@@ -58,8 +58,9 @@ struct baseline_runs {
 void baseline_runs_init(struct baseline_runs *runs, uint32_t cell_count);
 /* Reads the runs of these cells that queries on `results` can see. A cell id of 0 has none. After a
  * failure there is nothing to release. */
-bool baseline_runs_load(struct baseline_runs *runs, struct results *results,
-                        const int64_t *cell_ids, uint32_t cell_count, struct err *err);
+[[nodiscard]] bool baseline_runs_load(struct baseline_runs *runs, struct results *results,
+                                      const int64_t *cell_ids, uint32_t cell_count,
+                                      struct err *err);
 /* Marks the requested runs. Other runs are used if present, but never reported as missing: seeds of
  * an older campaign, and regression seeds, which may be newer than the baseline. */
 void baseline_runs_mark(struct baseline_runs *runs, const struct asked_seeds *seeds);

@@ -36,8 +36,9 @@ struct crossing_run {
 
 /* Finds the run whose own value is furthest on the wrong side; the lowest seed wins a tie. `data`
  * is what the threshold was evaluated on. */
-bool crossing_find_worst(const struct spec_threshold *asked, const struct threshold_data *data,
-                         struct results *results, int64_t cell_id, struct crossing_run *worst,
-                         struct err *err);
+[[nodiscard]] bool crossing_find_worst(const struct spec_threshold *asked,
+                                       const struct threshold_data *data, struct results *results,
+                                       int64_t cell_id, struct crossing_run *worst,
+                                       struct err *err);
 
 #endif

@@ -15,7 +15,7 @@ struct host_speed {
     double spread; /* the mean within one measurement, as a fraction */
 };
 
-bool host_speed_load(struct results *results, int64_t cell_id, struct host_speed *speed,
-                     struct err *err);
+[[nodiscard]] bool host_speed_load(struct results *results, int64_t cell_id,
+                                   struct host_speed *speed, struct err *err);
 
 #endif

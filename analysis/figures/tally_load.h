@@ -6,6 +6,7 @@
 #include "analysis/metastability/tally.h"
 
 /* Adds the runs of a cell to the tally; those without a verdict of the four arms are undecided. */
-bool tally_load(struct results *results, int64_t cell_id, struct tally *tally, struct err *err);
+[[nodiscard]] bool tally_load(struct results *results, int64_t cell_id, struct tally *tally,
+                              struct err *err);
 
 #endif

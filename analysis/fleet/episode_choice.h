@@ -21,7 +21,7 @@ bool episode_class_in(const char *command, struct decompose_class *class_);
 const char *episode_event_of(const struct decompose_class *class_);
 /* Finds the stored episode with this label. If `label` is NULL, it finds the episode of the run's
  * first violation. */
-bool episode_choose(struct results *results, int64_t run_id, const char *label,
-                    struct episode_choice *choice, struct err *err);
+[[nodiscard]] bool episode_choose(struct results *results, int64_t run_id, const char *label,
+                                  struct episode_choice *choice, struct err *err);
 
 #endif

@@ -24,7 +24,7 @@ enum episode_extra {
 
 void episode_extras_store(const double extras[EXTRA_COUNT], struct run_result *result);
 /* Those that older results lack stay as they are. */
-bool episode_extras_load(struct results *results, int64_t cell_id, double extras[EXTRA_COUNT],
-                         struct err *err);
+[[nodiscard]] bool episode_extras_load(struct results *results, int64_t cell_id,
+                                       double extras[EXTRA_COUNT], struct err *err);
 
 #endif

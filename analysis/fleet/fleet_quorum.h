@@ -31,8 +31,9 @@ struct fleet_quorum fleet_quorum_of(const struct run_spec *spec, uint32_t slot);
 void fleet_set_quorum(struct spec_fleet *fleet, uint32_t slot, struct arena *arena,
                       uint32_t needed);
 /* Sets the quorums and the layout that the stored runs of the cell have observed. */
-bool fleet_load_quorums(struct results *results, int64_t cell_id, struct spec_fleet *fleet,
-                        struct arena *arena, struct err *err);
+[[nodiscard]] bool fleet_load_quorums(struct results *results, int64_t cell_id,
+                                      struct spec_fleet *fleet, struct arena *arena,
+                                      struct err *err);
 /* Adds the metrics from which fleet_load_quorums restores the layout. */
 void fleet_store_layout(struct spec_layout layout, struct run_result *result);
 /* The probability that the class's group has fewer than `needed` nodes, or that another lacks its

@@ -59,13 +59,14 @@ struct edn_reader {
 };
 
 /* `text` must outlive the reader. Fails only if the text is too large. */
-bool edn_open(struct edn_reader *reader, const char *text, size_t size, struct err *err);
+[[nodiscard]] bool edn_open(struct edn_reader *reader, const char *text, size_t size,
+                            struct err *err);
 void edn_release(struct edn_reader *reader);
 /* The next record, valid until the next call. Returns NULL at the end, or on an error: then `err`
  * is set and reader->at is the error's offset. */
-const struct edn *edn_next(struct edn_reader *reader, struct err *err);
+[[nodiscard]] const struct edn *edn_next(struct edn_reader *reader, struct err *err);
 /* Rereads the record at this offset, which edn_next returned earlier. */
-const struct edn *edn_again(struct edn_reader *reader, size_t at, struct err *err);
+[[nodiscard]] const struct edn *edn_again(struct edn_reader *reader, size_t at, struct err *err);
 
 /* The next value in the same collection. */
 static inline const struct edn *edn_after(const struct edn *value)

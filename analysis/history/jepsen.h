@@ -67,13 +67,15 @@ struct jepsen_source {
 };
 
 const char *jepsen_model_name(enum jepsen_model model);
-bool jepsen_model_find(const char *name, enum jepsen_model *model, struct err *err);
+[[nodiscard]] bool jepsen_model_find(const char *name, enum jepsen_model *model, struct err *err);
 /* Parses a value of this model from EDN text. */
-bool jepsen_value(struct op_history *op_history, enum jepsen_model model, const char *text,
-                  int64_t *value, struct err *err);
+[[nodiscard]] bool jepsen_value(struct op_history *op_history, enum jepsen_model model,
+                                const char *text, int64_t *value, struct err *err);
 /* Parses the initial balances from {KEY BALANCE ...} in EDN. */
-bool jepsen_balances(struct op_history *op_history, const char *text, struct err *err);
+[[nodiscard]] bool jepsen_balances(struct op_history *op_history, const char *text,
+                                   struct err *err);
 /* Fills a op_history that has no operations yet. */
-bool jepsen_read(struct op_history *op_history, struct jepsen_source *source, struct err *err);
+[[nodiscard]] bool jepsen_read(struct op_history *op_history, struct jepsen_source *source,
+                               struct err *err);
 
 #endif

@@ -19,7 +19,8 @@ struct jepsen_target {
 /* True if the model can express every step of the history. */
 bool jepsen_tells(const struct op_history *op_history, enum jepsen_model model);
 /* Chooses the first such model. Returns false if there is none; `err` then names a step. */
-bool jepsen_choose(const struct op_history *op_history, enum jepsen_model *model, struct err *err);
+[[nodiscard]] bool jepsen_choose(const struct op_history *op_history, enum jepsen_model *model,
+                                 struct err *err);
 /* Writes one record per line, in time order. A response that cannot be expressed becomes `info`.
  * Returns the number of operations written. */
 uint64_t jepsen_write(const struct op_history *op_history, const struct jepsen_target *target);

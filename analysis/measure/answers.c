@@ -7,15 +7,13 @@
 
 #define HARVEST_GAUGE "harvest" /* permille of the data that is in an answer */
 
-static bool begin(struct measure *measure)
+static bool begin(struct measure *)
 {
-    (void)measure;
     return true;
 }
 
-static void finish(struct measure *measure, sq_time now, struct run_result *result)
+static void finish(struct measure *measure, sq_time, struct run_result *result)
 {
-    (void)now;
     const struct run_spec *spec = measure->run->spec;
     const struct spec_gauge gauge = {
         .name = HARVEST_GAUGE, .from_ns = spec->warmup_ns, .until_ns = spec->limit_ns};

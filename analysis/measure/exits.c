@@ -84,10 +84,9 @@ static void add_count(struct run_result *result, const char *name, const struct 
     }
 }
 
-static void finish(struct measure *measure, sq_time now, struct run_result *result)
+static void finish(struct measure *measure, sq_time, struct run_result *result)
 {
     const struct exits *exits = measure->state;
-    (void)now;
     add_count(result, "gone", &exits->exited);
     add_count(result, EXITS_METRIC_NODES, &exits->members);
     add_count(result, EXITS_METRIC_DOWN, &exits->down);

@@ -114,9 +114,8 @@ static uint32_t count_out(const struct shards *shards)
     return most;
 }
 
-static void finish(struct measure *measure, sq_time now, struct run_result *result)
+static void finish(struct measure *measure, sq_time, struct run_result *result)
 {
-    (void)now;
     struct shards *shards = measure->state;
     uint32_t asked = 0;
     uint32_t whole = 0;

@@ -11,7 +11,8 @@
 #define BOOT_ROWS_OF_RUN "(SELECT boot_seed FROM run_boot WHERE run_id=r.run_id)"
 
 /* The run is stored already. */
-bool boot_rows_add(struct results *results, int64_t run_id, uint64_t boot_seed, struct err *err);
+[[nodiscard]] bool boot_rows_add(struct results *results, int64_t run_id, uint64_t boot_seed,
+                                 struct err *err);
 /* The boot seed, or BOOT_UNSHARED. */
 uint64_t boot_rows_read(const struct results_value *value);
 
@@ -23,10 +24,12 @@ struct boot_figure {
 extern const struct boot_figure boot_figure_runs;
 
 /* Adds the runs of a cell to the sample. It adds none if the cell does not share boots. */
-bool boot_rows_load(struct results *results, int64_t cell_id, const struct boot_figure *figure,
-                    struct boot_sample *sample, struct err *err);
+[[nodiscard]] bool boot_rows_load(struct results *results, int64_t cell_id,
+                                  const struct boot_figure *figure, struct boot_sample *sample,
+                                  struct err *err);
 /* Replaces the share if the cell shares boots. */
-bool boot_rows_regroup(struct results *results, int64_t cell_id, const struct boot_figure *figure,
-                       struct share *share, struct err *err);
+[[nodiscard]] bool boot_rows_regroup(struct results *results, int64_t cell_id,
+                                     const struct boot_figure *figure, struct share *share,
+                                     struct err *err);
 
 #endif

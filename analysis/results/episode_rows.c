@@ -16,13 +16,12 @@ bool episode_rows_add(struct results *results, const struct episode_row *row, st
                      ARRAY_COUNT(values), err);
 }
 
-static bool take_row(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool take_row(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
     const struct episode_rows_reader *reader = context;
     const void *bytes = sqlite3_column_blob(row, 1);
     struct episode_row taken = {.key = (uint64_t)sqlite3_column_int64(row, 0),
                                 .build = (const char *)sqlite3_column_text(row, 2)};
-    (void)results, (void)err;
     vec_init(&taken.bytes, 1, UINT32_MAX);
     vec_append_all(&taken.bytes, bytes, (uint32_t)sqlite3_column_bytes(row, 1));
     reader->take(reader->context, &taken);

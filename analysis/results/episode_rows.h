@@ -18,15 +18,17 @@ struct episode_rows_reader {
     void *context;
 };
 
-bool episode_rows_add(struct results *results, const struct episode_row *row, struct err *err);
-bool episode_rows_read(struct results *results, uint64_t system, struct episode_rows_reader reader,
-                       struct err *err);
+[[nodiscard]] bool episode_rows_add(struct results *results, const struct episode_row *row,
+                                    struct err *err);
+[[nodiscard]] bool episode_rows_read(struct results *results, uint64_t system,
+                                     struct episode_rows_reader reader, struct err *err);
 /* Sets the system of the row with this key, or 0. */
-bool episode_rows_find(struct results *results, uint64_t key, uint64_t *system, struct err *err);
-bool episode_rows_drop(struct results *results, uint64_t system, struct err *err);
-bool episode_rows_set_build(struct results *results, uint64_t system, const char *build,
-                            struct err *err);
+[[nodiscard]] bool episode_rows_find(struct results *results, uint64_t key, uint64_t *system,
+                                     struct err *err);
+[[nodiscard]] bool episode_rows_drop(struct results *results, uint64_t system, struct err *err);
+[[nodiscard]] bool episode_rows_set_build(struct results *results, uint64_t system,
+                                          const char *build, struct err *err);
 /* Copies the rows of the attached file `other`. */
-bool episode_rows_merge(struct results *results, struct err *err);
+[[nodiscard]] bool episode_rows_merge(struct results *results, struct err *err);
 
 #endif

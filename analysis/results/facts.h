@@ -14,9 +14,10 @@ struct fact_key {
 };
 
 /* `value` becomes 0 if the run lacks the fact. */
-bool facts_read(struct results *results, struct fact_key key, size_t *value, struct err *err);
+[[nodiscard]] bool facts_read(struct results *results, struct fact_key key, size_t *value,
+                              struct err *err);
 /* The server's own words in the run's server-error note number `ord`; "": it quotes none. */
-bool facts_read_reply(struct results *results, int64_t run_id, uint32_t ord,
-                      char reply[RESULT_WORDS_SIZE], struct err *err);
+[[nodiscard]] bool facts_read_reply(struct results *results, int64_t run_id, uint32_t ord,
+                                    char reply[RESULT_WORDS_SIZE], struct err *err);
 
 #endif

@@ -65,10 +65,8 @@ static sqlite3 *open_copy(sqlite3 *from)
     return copied;
 }
 
-static bool take_mode(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool take_mode(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
-    (void)results;
-    (void)err;
     *(bool *)context = strcmp((const char *)sqlite3_column_text(row, 0), "wal") == 0;
     return true;
 }

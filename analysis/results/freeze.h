@@ -10,6 +10,6 @@
  * copy is an unlinked file in the temporary directory, and a campaign waits only during the
  * copying. Without space for a copy, the handle reads the file itself, and a campaign keeps its
  * results in memory until the handle is closed. */
-bool results_freeze(struct results *results, struct err *err);
+[[nodiscard]] bool results_freeze(struct results *results, struct err *err);
 
 #endif

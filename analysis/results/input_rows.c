@@ -66,14 +66,13 @@ struct testing {
 };
 
 /* set_id, kind, path, state; by set */
-static bool test_row(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool test_row(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
     struct testing *testing = context;
     const int64_t set_id = sqlite3_column_int64(row, 0);
     struct result_input input = {.kind = input_rows_kind((const char *)sqlite3_column_text(row, 1)),
                                  .path = (const char *)sqlite3_column_text(row, 2),
                                  .state = (uint64_t)sqlite3_column_int64(row, 3)};
-    (void)results, (void)err;
     if (set_id != testing->last_stale &&
         testing->test->has_changed(testing->test->context, &input)) {
         text_printf(&testing->stale, ",%" PRId64, set_id);

@@ -24,14 +24,14 @@ struct merge {
 /* Adds the runs of a file's newest campaign: all of them, or none on failure. A campaign with
  * another scenario, other seeds or another build is ERR_INPUT, and `err` names the difference. A
  * run that both files have with different digests is recorded as a rerun. */
-bool merge_add(struct results *results, struct merge *merge, struct err *err);
+[[nodiscard]] bool merge_add(struct results *results, struct merge *merge, struct err *err);
 
 /* Adds the stamp of a shard to the table shard_seen (sim/campaign/freshness.h). */
-bool merge_note_seen(struct results *results, uint64_t stamp, struct err *err);
+[[nodiscard]] bool merge_note_seen(struct results *results, uint64_t stamp, struct err *err);
 
 /* Deletes the runs of a cell that shards made but that are not needed. */
-bool merge_drop(struct results *results, int64_t cell_id,
-                bool (*is_needed)(const void *context, uint64_t seed), const void *context,
-                uint64_t *dropped, struct err *err);
+[[nodiscard]] bool merge_drop(struct results *results, int64_t cell_id,
+                              bool (*is_needed)(const void *context, uint64_t seed),
+                              const void *context, uint64_t *dropped, struct err *err);
 
 #endif

@@ -292,10 +292,8 @@ static void know_all(struct seed_list *list)
     list->next = 0;
 }
 
-static bool take_seed(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool take_seed(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
-    (void)results;
-    (void)err;
     struct seed_list *list = context;
     const int64_t cell_id = sqlite3_column_int64(row, 0);
     const uint64_t seed = strtoull((const char *)sqlite3_column_text(row, 1), NULL, 16);
@@ -364,10 +362,8 @@ static const char *const digest_table_queries[] = {
 };
 
 /* Numbers are not made into texts: a large file has a hundred million. */
-static bool add_row(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool add_row(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
-    (void)results;
-    (void)err;
     uint64_t *digest = context;
     const int count = sqlite3_column_count(row);
     for (int i = 0; i < count; i++) {

@@ -14,10 +14,9 @@ bool recording_rows_add(struct results *results, int64_t run_id, const struct ve
                      ARRAY_COUNT(row), err);
 }
 
-static bool take_bytes(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool take_bytes(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
     const void *bytes = sqlite3_column_blob(row, 0);
-    (void)results, (void)err;
     vec_append_all(context, bytes, (uint32_t)sqlite3_column_bytes(row, 0));
     return true;
 }

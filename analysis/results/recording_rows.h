@@ -9,11 +9,11 @@
 #include "sim/base/vec.h"
 
 /* The run is stored already. */
-bool recording_rows_add(struct results *results, int64_t run_id, const struct vec *bytes,
-                        struct err *err);
+[[nodiscard]] bool recording_rows_add(struct results *results, int64_t run_id,
+                                      const struct vec *bytes, struct err *err);
 /* Replaces `bytes`, which are empty if the run has no recording. */
-bool recording_rows_read(struct results *results, int64_t run_id, struct vec *bytes,
-                         struct err *err);
+[[nodiscard]] bool recording_rows_read(struct results *results, int64_t run_id, struct vec *bytes,
+                                       struct err *err);
 bool recording_rows_have(struct results *results, int64_t run_id);
 
 #endif

@@ -21,20 +21,16 @@ struct recount {
     uint64_t *vague;
 };
 
-static bool take_name(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool take_name(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
-    (void)results;
-    (void)err;
     result_copy_text(vec_push(context), RESULT_NAME_SIZE,
                      (const char *)sqlite3_column_text(row, 0));
     return true;
 }
 
 /* is_load, caller, callee */
-static bool take_call(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
+static bool take_call(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
-    (void)results;
-    (void)err;
     struct result_call *call = vec_push(context);
     call->is_load = sqlite3_column_int(row, 0) != 0;
     result_copy_text(call->caller, sizeof(call->caller), (const char *)sqlite3_column_text(row, 1));
@@ -60,11 +56,8 @@ static bool load_names(struct results *results, struct recount *recount, int64_t
 }
 
 /* A run without a stored contribution still records its violated checks, and why it is unknown. */
-static bool take_violation(struct results *results, void *context, sqlite3_stmt *row,
-                           struct err *err)
+static bool take_violation(struct results *, void *context, sqlite3_stmt *row, struct err *)
 {
-    (void)results;
-    (void)err;
     struct result_check *check =
         result_check_row(context, (const char *)sqlite3_column_text(row, 0));
     check->is_known |= sqlite3_column_int(row, 1) == 1;

@@ -13,9 +13,10 @@ struct recount_options {
 
 /* `vague` is increased by the number of migrated runs that have no stored contribution.
  * The caller flushes the sums. */
-bool recount_add(struct results *results, const struct recount_options *options, uint64_t *vague,
-                 struct err *err);
+[[nodiscard]] bool recount_add(struct results *results, const struct recount_options *options,
+                               uint64_t *vague, struct err *err);
 /* Deletes the runs of a cell whose ids the SQL query `runs` selects, and sums up the rest again. */
-bool recount_drop(struct results *results, int64_t cell_id, const char *runs, struct err *err);
+[[nodiscard]] bool recount_drop(struct results *results, int64_t cell_id, const char *runs,
+                                struct err *err);
 
 #endif

@@ -39,20 +39,21 @@ struct software_image {
     const char *digest;
 };
 
-bool software_rows_set_input(struct results *results, const struct software_input *input,
-                             struct err *err);
+[[nodiscard]] bool software_rows_set_input(struct results *results,
+                                           const struct software_input *input, struct err *err);
 /* Replaces the programs of a cell. Their order is kept. */
-bool software_rows_set_programs(struct results *results, int64_t cell_id,
-                                const struct software_program *programs, uint32_t count,
-                                struct err *err);
+[[nodiscard]] bool software_rows_set_programs(struct results *results, int64_t cell_id,
+                                              const struct software_program *programs,
+                                              uint32_t count, struct err *err);
 /* `index` orders the images of a cell. */
-bool software_rows_set_image(struct results *results, int64_t cell_id,
-                             const struct software_image *image, uint32_t index, struct err *err);
+[[nodiscard]] bool software_rows_set_image(struct results *results, int64_t cell_id,
+                                           const struct software_image *image, uint32_t index,
+                                           struct err *err);
 /* `name`: "kernel", or a library of squall. */
-bool software_rows_add_host(struct results *results, int64_t shard_id, const char *name,
-                            const char *version, struct err *err);
+[[nodiscard]] bool software_rows_add_host(struct results *results, int64_t shard_id,
+                                          const char *name, const char *version, struct err *err);
 const char *software_rows_sqlite_version(void);
 /* Copies the rows of the attached file `other`, after its cells and shards were merged. */
-bool software_rows_merge(struct results *results, struct err *err);
+[[nodiscard]] bool software_rows_merge(struct results *results, struct err *err);
 
 #endif

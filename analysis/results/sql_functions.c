@@ -5,9 +5,8 @@
 
 #include <stddef.h>
 
-static void has_trait(sqlite3_context *context, int count, sqlite3_value **values)
+static void has_trait(sqlite3_context *context, int, sqlite3_value **values)
 {
-    (void)count;
     const char *name = (const char *)sqlite3_value_text(values[0]);
     const char *word = (const char *)sqlite3_value_text(values[1]);
     const uint32_t trait = word != NULL ? check_trait_named(word) : 0;

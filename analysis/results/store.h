@@ -69,33 +69,37 @@ struct results {
  * further writes. */
 bool store_fail(struct results *results, const char *what, struct err *err);
 /* Begins a transaction unless there is one. */
-bool store_begin(struct results *results, struct err *err);
+[[nodiscard]] bool store_begin(struct results *results, struct err *err);
 /* Runs any number of statements that give no rows. */
-bool store_execute(struct results *results, const char *sql, const char *what, struct err *err);
+[[nodiscard]] bool store_execute(struct results *results, const char *sql, const char *what,
+                                 struct err *err);
 /* First column of the first row; 0 when there is none. */
-bool store_integer(struct results *results, const char *sql, int64_t *value, struct err *err);
+[[nodiscard]] bool store_integer(struct results *results, const char *sql, int64_t *value,
+                                 struct err *err);
 /* Runs DELETE statements, which cascade to the referring rows. Foreign keys are enforced nowhere
  * else: rows are written after the rows they refer to, and checking each would cost as much as
  * writing it. */
-bool store_delete(struct results *results, const char *sql, struct err *err);
+[[nodiscard]] bool store_delete(struct results *results, const char *sql, struct err *err);
 /* Steps through a SELECT with ?1, if it has one; on_row may stop it by returning false, which is an
  * error. */
-bool store_walk(struct results *results, const char *sql, int64_t parameter,
-                bool (*on_row)(struct results *results, void *context, sqlite3_stmt *row,
-                               struct err *err),
-                void *context, struct err *err);
+[[nodiscard]] bool store_walk(struct results *results, const char *sql, int64_t parameter,
+                              bool (*on_row)(struct results *results, void *context,
+                                             sqlite3_stmt *row, struct err *err),
+                              void *context, struct err *err);
 /* Copies another connection's database into the empty `schema`. */
-bool store_copy(struct results *results, const char *schema, sqlite3 *from, struct err *err);
+[[nodiscard]] bool store_copy(struct results *results, const char *schema, sqlite3 *from,
+                              struct err *err);
 /* Lets a reader continue with a temporary copy of its file, which may be changed. */
-bool store_use_copy(struct results *results, struct err *err);
+[[nodiscard]] bool store_use_copy(struct results *results, struct err *err);
 
 /* Releases the cached queries. Call it before closing the connection. */
 void store_forget_questions(struct results *results);
 
 /* `sql` must be a literal: its statement is kept by its address. NULL: err is set. */
-sqlite3_stmt *store_prepare(struct results *results, const char *sql, struct err *err);
+[[nodiscard]] sqlite3_stmt *store_prepare(struct results *results, const char *sql,
+                                          struct err *err);
 /* Runs a statement that gives no rows, and makes it ready for the next time. */
-bool store_finish(struct results *results, sqlite3_stmt *statement, struct err *err);
+[[nodiscard]] bool store_finish(struct results *results, sqlite3_stmt *statement, struct err *err);
 
 void bind_text(sqlite3_stmt *statement, int index, const char *text); /* NULL becomes NULL */
 void bind_integer(sqlite3_stmt *statement, int index, int64_t value);
@@ -118,8 +122,8 @@ struct store_value as_optional(int64_t value); /* < 0 becomes NULL */
 struct store_value as_real(double value);      /* NaN becomes NULL */
 /* Runs a statement that writes, in a transaction. `sql` must be a literal with `count` parameters.
  */
-bool store_put(struct results *results, const char *sql, const struct store_value *values,
-               uint32_t count, struct err *err);
+[[nodiscard]] bool store_put(struct results *results, const char *sql,
+                             const struct store_value *values, uint32_t count, struct err *err);
 
 /* "0x" and 16 hexadecimal digits, as seeds are written; returns `out`. */
 const char *store_hex(uint64_t value, char out[19]);

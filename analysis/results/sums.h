@@ -7,10 +7,10 @@
 #include "analysis/results/results.h"
 
 /* Adds a run. Flushes the pending sums first if they take too much memory. */
-bool sums_add(struct results *results, int64_t cell_id, const struct run_result *result,
-              struct err *err);
+[[nodiscard]] bool sums_add(struct results *results, int64_t cell_id,
+                            const struct run_result *result, struct err *err);
 /* Adds the pending sums to their rows. */
-bool sums_flush(struct results *results, struct err *err);
+[[nodiscard]] bool sums_flush(struct results *results, struct err *err);
 /* Discards the pending sums. */
 void sums_release(struct results *results);
 

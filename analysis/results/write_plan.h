@@ -9,11 +9,11 @@
 /* Id of a cell that is known by its identity; each attempt gives another one. */
 int64_t write_cell_id(const struct results_identity *identity, int64_t attempt);
 /* Adds the cell, or updates the description of the existing one. */
-bool write_cell(struct results *results, int64_t cell_id, const struct results_cell *cell,
-                struct err *err);
+[[nodiscard]] bool write_cell(struct results *results, int64_t cell_id,
+                              const struct results_cell *cell, struct err *err);
 
 /* Deletes the outcome of the newest campaign. Its cells are points of an experiment, which has no
  * expectations. */
-bool write_no_outcome(struct results *results, struct err *err);
+[[nodiscard]] bool write_no_outcome(struct results *results, struct err *err);
 
 #endif

@@ -19,6 +19,7 @@ void result_encode(const struct run_result *result, struct vec *out);
 size_t result_encoded_size(const void *header);
 /* Fills an initialised `result`. False (ERR_SYSTEM) for anything that result_encode did not write:
  * `result` is then cleared. Never reads outside of [data, data + size). */
-bool result_decode(struct run_result *result, const void *data, size_t size, struct err *err);
+[[nodiscard]] bool result_decode(struct run_result *result, const void *data, size_t size,
+                                 struct err *err);
 
 #endif

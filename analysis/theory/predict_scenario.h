@@ -11,8 +11,8 @@
  * calls (model options with the same names as in `server`), and the first trigger. Each setting
  * that the theory does not model, or that needed interpretation, adds a line to `notes`. The
  * capacity stays 0 if the model does not state it. False: the scenario has no such load. */
-bool predict_from_spec(const struct run_spec *spec, struct predict_request *request,
-                       struct text *notes, struct err *err);
+[[nodiscard]] bool predict_from_spec(const struct run_spec *spec, struct predict_request *request,
+                                     struct text *notes, struct err *err);
 
 /* Mean time in seconds until an update has reached all nodes, for model crdt with gossip between
  * any two nodes. Negative: there is no prediction for this scenario. */

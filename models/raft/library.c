@@ -103,25 +103,19 @@ void library_set_capacity(struct raft_message *message, uint32_t word)
 
 #define RESPONSE_VERSION RAFT_REQUEST_VOTE_RESULT_VERSION
 
-static void emit(struct raft_tracer *tracer, const char *file, unsigned line, const char *function,
-                 unsigned level, const char *message)
+static void emit(struct raft_tracer *tracer, const char *, unsigned, const char *, unsigned,
+                 const char *message)
 {
     struct sq_env *env = tracer->impl;
     env->trace->detail(env, message);
-    (void)file;
-    (void)line;
-    (void)function;
-    (void)level;
 }
 
 #else
 
-static void emit(struct raft_tracer *tracer, const char *file, int line, const char *message)
+static void emit(struct raft_tracer *tracer, const char *, int, const char *message)
 {
     struct sq_env *env = tracer->impl;
     env->trace->detail(env, message);
-    (void)file;
-    (void)line;
 }
 
 #endif
@@ -133,37 +127,29 @@ void library_attach(struct raft *raft, struct raft_tracer *tracer, struct sq_env
     raft->tracer = tracer;
 }
 
-void library_complete_requests(struct raft *raft)
+void library_complete_requests(struct raft *)
 {
-    (void)raft;
 }
 
-void library_set_disk_full(struct raft_io *io, bool is_full)
+void library_set_disk_full(struct raft_io *, bool)
 {
-    (void)io;
-    (void)is_full;
 }
 
-uint32_t library_capacity(const struct raft_message *message)
+uint32_t library_capacity(const struct raft_message *)
 {
-    (void)message;
     return 0;
 }
 
-void library_set_capacity(struct raft_message *message, uint32_t word)
+void library_set_capacity(struct raft_message *, uint32_t)
 {
-    (void)message;
-    (void)word;
 }
 
 #endif
 
 #ifdef RAFT_VERSION_NUMBER
 
-bool library_could_commit(const struct raft *raft, raft_index index)
+bool library_could_commit(const struct raft *, raft_index)
 {
-    (void)raft;
-    (void)index;
     return false;
 }
 

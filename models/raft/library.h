@@ -115,9 +115,8 @@ static inline const struct raft_log *library_log(const struct raft *raft)
 }
 
 /* These releases enter the state RAFT_UNAVAILABLE instead, in which every call is safe. */
-static inline bool library_is_closed(const struct raft *raft)
+static inline bool library_is_closed(const struct raft *)
 {
-    (void)raft;
     return false;
 }
 

@@ -272,10 +272,9 @@ static void give_up(struct raft_dqlite *model, enum sq_status status)
     finish(model, status);
 }
 
-static void on_applied(struct raft_apply *apply, int result, void *nothing)
+static void on_applied(struct raft_apply *apply, int result, void *)
 {
     struct raft_dqlite *model = apply->data;
-    (void)nothing;
     if (result == 0) {
         finish(model, SQ_OK);
     } else {

@@ -8,7 +8,8 @@
 #include "sim/base/text.h"
 
 /* "image/png" and a file's bytes as "data:image/png;base64,...". */
-bool data_uri_add(struct text *out, const char *type, const char *path, struct err *err);
+[[nodiscard]] bool data_uri_add(struct text *out, const char *type, const char *path,
+                                struct err *err);
 /* Adds bytes in base64 (RFC 4648), padded. */
 void base64_add(struct text *out, const unsigned char *bytes, size_t size);
 

@@ -15,7 +15,7 @@ struct first_picture {
 };
 
 /* Without one in SVG, removes the files of an earlier report. */
-bool first_picture_write(const struct first_picture *first, const struct plot_context *context,
-                         struct err *err);
+[[nodiscard]] bool first_picture_write(const struct first_picture *first,
+                                       const struct plot_context *context, struct err *err);
 
 #endif

@@ -45,20 +45,20 @@ struct page {
 };
 
 /* Each writes its part of the page, or nothing when it has nothing to show. */
-bool section_finding(struct page *page, struct err *err);
-bool section_answer(struct page *page, struct err *err);
-bool section_real_code(struct page *page, struct err *err);
-bool section_tested(struct page *page, struct err *err);
-bool section_comparison(struct page *page, struct err *err);
-bool section_caveats(struct page *page, struct err *err);
-bool section_lead(struct page *page, struct err *err);
-bool section_experiment(struct page *page, struct err *err);
-bool section_fleet(struct page *page, struct err *err);
-bool section_clients(struct page *page, struct err *err);
+[[nodiscard]] bool section_finding(struct page *page, struct err *err);
+[[nodiscard]] bool section_answer(struct page *page, struct err *err);
+[[nodiscard]] bool section_real_code(struct page *page, struct err *err);
+[[nodiscard]] bool section_tested(struct page *page, struct err *err);
+[[nodiscard]] bool section_comparison(struct page *page, struct err *err);
+[[nodiscard]] bool section_caveats(struct page *page, struct err *err);
+[[nodiscard]] bool section_lead(struct page *page, struct err *err);
+[[nodiscard]] bool section_experiment(struct page *page, struct err *err);
+[[nodiscard]] bool section_fleet(struct page *page, struct err *err);
+[[nodiscard]] bool section_clients(struct page *page, struct err *err);
 /* The timeline that tells most, or NULL. */
 const struct plot_figure *page_find_timeline(const struct page *page);
 /* Adds the timeline that tells most, without a heading. */
-bool page_timeline(struct page *page, struct err *err);
+[[nodiscard]] bool page_timeline(struct page *page, struct err *err);
 /* Adds the table of an outage test and its notes, if there are any. */
 void page_outages(struct page *page);
 /* The first figure whose name starts with `prefix`, preferring the answer's configuration. */
@@ -67,26 +67,27 @@ const struct plot_figure *page_find_figure(const struct page *page, const char *
 const struct outcome_failure *page_lead_failure(const struct page *page);
 /* Adds the story of that failure. */
 void page_lead_story(struct page *page);
-bool section_prominent_tables(struct page *page, struct err *err);
-bool section_other_tables(struct page *page, struct err *err);
-bool section_system(struct page *page, struct err *err);
-bool section_failures(struct page *page, struct err *err);
-bool section_crashes(struct page *page, struct err *err);
-bool section_metastability(struct page *page, struct err *err);
-bool section_checks(struct page *page, struct err *err);
-bool section_cells(struct page *page, struct err *err);
-bool section_plots(struct page *page, struct err *err);
-bool section_differences(struct page *page, struct err *err);
-bool section_faults(struct page *page, struct err *err);
-bool section_software(struct page *page, struct err *err);
-bool section_reach(struct page *page, struct err *err);
-bool section_timelines(struct page *page, struct err *err);
+[[nodiscard]] bool section_prominent_tables(struct page *page, struct err *err);
+[[nodiscard]] bool section_other_tables(struct page *page, struct err *err);
+[[nodiscard]] bool section_system(struct page *page, struct err *err);
+[[nodiscard]] bool section_failures(struct page *page, struct err *err);
+[[nodiscard]] bool section_crashes(struct page *page, struct err *err);
+[[nodiscard]] bool section_metastability(struct page *page, struct err *err);
+[[nodiscard]] bool section_checks(struct page *page, struct err *err);
+[[nodiscard]] bool section_cells(struct page *page, struct err *err);
+[[nodiscard]] bool section_plots(struct page *page, struct err *err);
+[[nodiscard]] bool section_differences(struct page *page, struct err *err);
+[[nodiscard]] bool section_faults(struct page *page, struct err *err);
+[[nodiscard]] bool section_software(struct page *page, struct err *err);
+[[nodiscard]] bool section_reach(struct page *page, struct err *err);
+[[nodiscard]] bool section_timelines(struct page *page, struct err *err);
 
 /* -------------------------------------------------------------------------- for the sections */
 
 /* Queries the results file. Each %s in `sql` is replaced by the list of cells. */
-bool page_ask(struct page *page, const char *sql,
-              bool (*on_row)(void *context, const struct results_row *row), struct err *err);
+[[nodiscard]] bool page_ask(struct page *page, const char *sql,
+                            bool (*on_row)(void *context, const struct results_row *row),
+                            struct err *err);
 /* "all runs" for the only cell of a scenario without a sweep. */
 const char *page_label(const char *label);
 /* The readable name of a cell, followed by its label if they differ: "always (arguments=#1:n1)". */

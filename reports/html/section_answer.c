@@ -92,9 +92,8 @@ static void add_replay(struct page *page)
     }
 }
 
-bool section_answer(struct page *page, struct err *err)
+bool section_answer(struct page *page, struct err *)
 {
-    (void)err;
     const struct outcome *outcome = page->outcome;
     if (outcome == NULL) {
         return true;
@@ -119,9 +118,8 @@ bool section_answer(struct page *page, struct err *err)
     return true;
 }
 
-bool section_comparison(struct page *page, struct err *err)
+bool section_comparison(struct page *page, struct err *)
 {
-    (void)err;
     page_figures(page, PLOT_OF_ANSWER);
     if (page->outcome != NULL && !is_outage_test(page->outcome) && page->has_figures) {
         add_table(page);

@@ -183,9 +183,8 @@ static const struct report_cell *find_stored(const struct report_data *data, int
     return NULL;
 }
 
-bool section_cells(struct page *page, struct err *err)
+bool section_cells(struct page *page, struct err *)
 {
-    (void)err;
     const struct report_data *data = page->data;
     const struct outcome *outcome = page->outcome;
     const uint32_t count = outcome == NULL ? data->cell_count : outcome->cell_count;

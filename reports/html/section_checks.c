@@ -107,9 +107,8 @@ static uint32_t add_thresholds(struct page *page)
     return count;
 }
 
-bool section_checks(struct page *page, struct err *err)
+bool section_checks(struct page *page, struct err *)
 {
-    (void)err;
     if (page->outcome == NULL) {
         return true;
     }

@@ -12,10 +12,9 @@ static void add_bad(struct page *page, int64_t count)
     table_field(page, count > 0 ? "n no" : "n", digits);
 }
 
-bool section_crashes(struct page *page, struct err *err)
+bool section_crashes(struct page *page, struct err *)
 {
     const struct outcome *outcome = page->outcome;
-    (void)err;
     if (outcome == NULL || outcome->images == NULL) {
         return true;
     }

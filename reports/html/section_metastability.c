@@ -49,9 +49,8 @@ static void add_arms(struct page *page, const struct outcome_cell *cell)
     table_row_end(page);
 }
 
-bool section_metastability(struct page *page, struct err *err)
+bool section_metastability(struct page *page, struct err *)
 {
-    (void)err;
     const struct outcome *outcome = page->outcome;
     if (!page->data->has_arms || outcome == NULL) {
         page_figures(page, PLOT_OF_VERDICTS);

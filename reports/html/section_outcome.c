@@ -231,9 +231,8 @@ static bool found_nothing(const struct outcome *outcome)
            (outcome->status == EXIT_HELD || outcome->status == EXIT_UNKNOWN);
 }
 
-bool section_caveats(struct page *page, struct err *err)
+bool section_caveats(struct page *page, struct err *)
 {
-    (void)err;
     if (page->outcome != NULL) {
         add_warnings(page);
         if (found_nothing(page->outcome)) {
@@ -243,9 +242,8 @@ bool section_caveats(struct page *page, struct err *err)
     return true;
 }
 
-bool section_tested(struct page *page, struct err *err)
+bool section_tested(struct page *page, struct err *)
 {
-    (void)err;
     if (page->outcome != NULL) {
         if (!found_nothing(page->outcome)) {
             add_tested(page);
@@ -284,9 +282,8 @@ static struct banner banner_of(const struct outcome *outcome)
                                             : (struct banner){" good", "\xe2\x9c\x93 ", word};
 }
 
-bool section_finding(struct page *page, struct err *err)
+bool section_finding(struct page *page, struct err *)
 {
-    (void)err;
     const struct outcome *outcome = page->outcome;
     if (outcome == NULL) {
         return true;

@@ -39,9 +39,8 @@ static uint32_t count_of(const struct page *page, enum plot_section section)
     return count;
 }
 
-bool section_plots(struct page *page, struct err *err)
+bool section_plots(struct page *page, struct err *)
 {
-    (void)err;
     if (count_of(page, PLOT_OF_CELLS) > 0) {
         text_add(&page->text, "<h2 id=\"plots\">Charts</h2>\n");
         page_figures(page, PLOT_OF_CELLS);
@@ -49,9 +48,8 @@ bool section_plots(struct page *page, struct err *err)
     return true;
 }
 
-bool section_timelines(struct page *page, struct err *err)
+bool section_timelines(struct page *page, struct err *)
 {
-    (void)err;
     const uint32_t count = count_of(page, PLOT_OF_RUN);
     if (count > 0) {
         text_printf(&page->text,

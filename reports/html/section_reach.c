@@ -46,10 +46,9 @@ static void add_commands(struct page *page, const struct outcome_reach *reach)
     table_end(page);
 }
 
-bool section_reach(struct page *page, struct err *err)
+bool section_reach(struct page *page, struct err *)
 {
     const struct outcome_reach *reach = page->outcome != NULL ? page->outcome->reach : NULL;
-    (void)err;
     if (reach == NULL || reach->probe_count + reach->function_count == 0) {
         return true;
     }

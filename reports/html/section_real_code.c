@@ -112,9 +112,8 @@ static void add_model(struct page *page, const struct canonical *model, struct i
                                        : ""));
 }
 
-bool section_real_code(struct page *page, struct err *err)
+bool section_real_code(struct page *page, struct err *)
 {
-    (void)err;
     if (page->outcome != NULL ? page->outcome->is_estimate : !page->has_runs) {
         text_add(&page->text, "<p class=\"code\"><b>Real code:</b> none. The figures come from a "
                               "model of the failures.</p>\n");

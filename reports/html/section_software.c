@@ -71,9 +71,8 @@ static void add_digests(struct page *page, const struct software_list *list, con
     (void)table_end(page);
 }
 
-bool section_software(struct page *page, struct err *err)
+bool section_software(struct page *page, struct err *)
 {
-    (void)err;
     if (page->outcome != NULL && page->outcome->software.images.count > 0) {
         text_add(&page->text, "<h2 id=\"images\">Tested images</h2>\n");
         add_digests(page, &page->outcome->software.images, "image");

@@ -161,16 +161,14 @@ void page_outages(struct page *page)
     add_sentences(page, notes, OUTAGE_NOTE_TEXT);
 }
 
-bool section_prominent_tables(struct page *page, struct err *err)
+bool section_prominent_tables(struct page *page, struct err *)
 {
-    (void)err;
     add_tables(page, true);
     return true;
 }
 
-bool section_other_tables(struct page *page, struct err *err)
+bool section_other_tables(struct page *page, struct err *)
 {
-    (void)err;
     add_tables(page, false);
     return true;
 }

@@ -8,13 +8,13 @@
 
 /* Finds the program named by GNUPLOT, else "gnuplot" in the PATH. Writes "gnuplot 5.4 patchlevel 4"
  * to `version`. Fails with ERR_SYSTEM if there is none. */
-bool gnuplot_version(char *version, size_t size, struct err *err);
+[[nodiscard]] bool gnuplot_version(char *version, size_t size, struct err *err);
 
 /* Runs `gnuplot -d plot/NAME.gp` in `folder` for each name, one process per CPU at a time. A chart
  * gets its final name, replacing an older file, once it is complete. On failure (ERR_SYSTEM), the
  * error names the first failed script with gnuplot's message, or the first chart that could not be
  * written. The other charts are still drawn. */
-bool gnuplot_draw(const char *folder, enum report_format format, const char *const *names,
-                  uint32_t count, struct err *err);
+[[nodiscard]] bool gnuplot_draw(const char *folder, enum report_format format,
+                                const char *const *names, uint32_t count, struct err *err);
 
 #endif

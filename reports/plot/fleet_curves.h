@@ -55,7 +55,7 @@ struct curves {
 /* Chooses the series that have a line. Variants are thinned out evenly when they are too many. */
 void curves_choose(struct curves *curves);
 /* Writes data/fleet-*.csv, which all charts read, and finds their axis ranges. */
-bool curves_write(struct curves *curves, struct err *err);
+[[nodiscard]] bool curves_write(struct curves *curves, struct err *err);
 /* True if the point is an estimate, and not only the exact model. */
 bool curve_is_estimate(const struct fleet_point *point);
 /* True if the point was measured on the real code, whose events are not fleet events. */
@@ -70,7 +70,7 @@ void curve_widen(double *low, double *high, double value);
 /* ------------------------------------------------------------ fleet_failed.c */
 
 /* Writes data/fleet-N-failed.csv and sets `failed_title`, if the two figures differ anywhere. */
-bool curves_write_failed(struct curves *curves, struct err *err);
+[[nodiscard]] bool curves_write_failed(struct curves *curves, struct err *err);
 /* Adds their lines to a `plot` command; `unit`: what a second is on the axis. */
 void curves_add_failed(const struct curves *curves, struct figure *figure, double unit);
 
@@ -79,8 +79,8 @@ void curves_add_failed(const struct curves *curves, struct figure *figure, doubl
 struct plot_panel curves_begin(struct curves *curves, struct figure *figure, const char *name,
                                const struct plot_key *key);
 /* Writes the script and releases the figure. */
-bool curves_end(struct curves *curves, struct figure *figure, const char *title,
-                const char *caption, struct err *err);
+[[nodiscard]] bool curves_end(struct curves *curves, struct figure *figure, const char *title,
+                              const char *caption, struct err *err);
 /* Adds the dashed line of a threshold or an objective across the next panel. */
 void curves_add_limit(struct figure *figure, double y);
 /* Adds the heading, and below it a description of the chart. */
@@ -108,10 +108,10 @@ void curves_add_key(const struct curves *curves, struct figure *figure, bool has
 /* A logarithmic axis of seconds per year, with durations on the left and nines on the right. */
 void curves_add_downtime_axis(struct text *script, double low, double high);
 /* Draws nothing unless a single curve has measured lost data. */
-bool fleet_draw_choice(struct curves *curves, struct err *err);
-bool fleet_draw_logarithmic(struct curves *curves, struct err *err);
-bool fleet_draw_linear(struct curves *curves, struct err *err);
-bool fleet_draw_ratio(struct curves *curves, struct err *err);
-bool fleet_draw_price(struct curves *curves, struct err *err);
+[[nodiscard]] bool fleet_draw_choice(struct curves *curves, struct err *err);
+[[nodiscard]] bool fleet_draw_logarithmic(struct curves *curves, struct err *err);
+[[nodiscard]] bool fleet_draw_linear(struct curves *curves, struct err *err);
+[[nodiscard]] bool fleet_draw_ratio(struct curves *curves, struct err *err);
+[[nodiscard]] bool fleet_draw_price(struct curves *curves, struct err *err);
 
 #endif

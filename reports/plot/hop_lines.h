@@ -20,11 +20,11 @@ struct hop_lines {
     double high[HOP_QUANTITY_COUNT];
 };
 
-bool hop_lines_load(struct hop_lines *lines, struct report_data *data, const struct report_run *run,
-                    struct err *err);
+[[nodiscard]] bool hop_lines_load(struct hop_lines *lines, struct report_data *data,
+                                  const struct report_run *run, struct err *err);
 /* Writes data/NAME-hop-N.csv for each line. */
-bool hop_lines_write(const struct hop_lines *lines, struct report_data *data,
-                     const struct figure *figure, struct err *err);
+[[nodiscard]] bool hop_lines_write(const struct hop_lines *lines, struct report_data *data,
+                                   const struct figure *figure, struct err *err);
 /* Adds the items of a `plot` command. There must be a line. */
 void hop_lines_plot(const struct hop_lines *lines, enum hop_quantity quantity,
                     struct figure *figure);

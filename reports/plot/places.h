@@ -47,7 +47,7 @@ struct places {
 };
 
 /* Texts live in the arena of the data. False: there is nothing to release. */
-bool places_load(struct places *places, struct report_data *data, struct err *err);
+[[nodiscard]] bool places_load(struct places *places, struct report_data *data, struct err *err);
 void places_release(struct places *places);
 /* True if any row has this cost. */
 bool places_has(const struct places *places, enum place_cost cost);

@@ -33,8 +33,8 @@ struct sweep_chart {
 
 /* The outcome of the context must have a question with metrics. */
 struct sweep_chart sweep_chart_of(struct plot_context *context);
-bool sweep_curves_draw(const struct sweep_chart *chart, struct err *err);
-bool sweep_grid_draw(const struct sweep_chart *chart, struct err *err);
+[[nodiscard]] bool sweep_curves_draw(const struct sweep_chart *chart, struct err *err);
+[[nodiscard]] bool sweep_grid_draw(const struct sweep_chart *chart, struct err *err);
 
 /* True if all configurations have the same figure, and none is marked. */
 bool sweep_is_even(const struct question *question, const struct question_metric *metric);

@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 /* Prints nothing for a scenario without a `metastability` block. */
-bool text_recovery(struct results *results, const struct asked *asked,
-                   const struct outcome *outcome, FILE *out, struct err *err);
+[[nodiscard]] bool text_recovery(struct results *results, const struct asked *asked,
+                                 const struct outcome *outcome, FILE *out, struct err *err);
 
 #endif

@@ -18,8 +18,8 @@ enum summary_length {
 };
 
 /* Fails if the results cannot be read. */
-bool summary_write(struct results *results, const struct asked *asked,
-                   const struct outcome *outcome, enum summary_length length, FILE *out,
-                   struct err *err);
+[[nodiscard]] bool summary_write(struct results *results, const struct asked *asked,
+                                 const struct outcome *outcome, enum summary_length length,
+                                 FILE *out, struct err *err);
 
 #endif

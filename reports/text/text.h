@@ -12,8 +12,9 @@
 /* Prints the answer, and then the tables, wrapped as wrap.h describes. With `is_quiet`, prints only
  * claims that did not pass, and the answer only if something failed. Fails if the results cannot be
  * read. */
-bool text_write(struct results *results, const struct asked *asked, const struct outcome *outcome,
-                bool is_quiet, FILE *out, struct err *err);
+[[nodiscard]] bool text_write(struct results *results, const struct asked *asked,
+                              const struct outcome *outcome, bool is_quiet, FILE *out,
+                              struct err *err);
 
 enum text_claims {
     TEXT_FAILED,    /* checks, thresholds and expectations */

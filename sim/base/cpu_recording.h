@@ -53,9 +53,9 @@ void cpu_recording_save(struct vec *bytes);
 /* The same without the loaded segments that no run has used. */
 void cpu_recording_save_used(struct vec *bytes);
 /* False: the stored form is damaged, and the error says how. */
-bool cpu_recording_verify(const void *bytes, size_t size, struct err *err);
+[[nodiscard]] bool cpu_recording_verify(const void *bytes, size_t size, struct err *err);
 /* Replaces the recording. It is empty after a failure, and without bytes. */
-bool cpu_recording_load(const void *bytes, size_t size, struct err *err);
+[[nodiscard]] bool cpu_recording_load(const void *bytes, size_t size, struct err *err);
 /* Adds the segments of a stored form that the recording lacks, as used ones. False: they are
  * damaged, or do not all fit. */
 bool cpu_recording_merge(const struct vec *bytes);

@@ -31,9 +31,8 @@ bool directory_create(const char *path, mode_t mode, struct err *err)
     return is_fine;
 }
 
-static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
+static int remove_entry(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)status, (void)type, (void)place;
     (void)remove(path);
     return 0;
 }

@@ -10,7 +10,7 @@
 
 /* Creates a directory and its missing parents with `mode`, as `mkdir -p` does. An existing file of
  * any type counts as created, so its first use reports the error. */
-bool directory_create(const char *path, mode_t mode, struct err *err);
+[[nodiscard]] bool directory_create(const char *path, mode_t mode, struct err *err);
 /* Removes as much of a tree as it can. It does not follow symbolic links. */
 void directory_remove(const char *path);
 

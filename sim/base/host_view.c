@@ -92,9 +92,8 @@ static void append(enum host_record kind, const char *text)
     }
 }
 
-static long read_link(void *context, const char *path, char *target, size_t size)
+static long read_link(void *, const char *path, char *target, size_t size)
 {
-    (void)context;
     const ssize_t length = readlink(path, target, size);
     return length < 0 ? -errno : length;
 }

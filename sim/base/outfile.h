@@ -34,20 +34,21 @@ struct outfile {
 void outfile_protect(const char *path);
 
 /* Validates the destination and changes nothing. False: ERR_INPUT names what would be lost. */
-bool outfile_check(const char *path, enum outfile_kind kind, struct err *err);
+[[nodiscard]] bool outfile_check(const char *path, enum outfile_kind kind, struct err *err);
 
 /* `path` must outlive `file`. On success, call outfile_commit or outfile_discard. */
-bool outfile_open(struct outfile *file, const char *path, enum outfile_kind kind, struct err *err);
+[[nodiscard]] bool outfile_open(struct outfile *file, const char *path, enum outfile_kind kind,
+                                struct err *err);
 /* Flushes the temporary file and names it TARGET.part, for a library that opens files by path.
  * The caller must hold a lock on the destination. NULL: it failed, and `file` is closed. */
-const char *outfile_expose(struct outfile *file, struct err *err);
+[[nodiscard]] const char *outfile_expose(struct outfile *file, struct err *err);
 /* Validates again and publishes the content. Closes `file`, also when it fails. */
-bool outfile_commit(struct outfile *file, struct err *err);
+[[nodiscard]] bool outfile_commit(struct outfile *file, struct err *err);
 /* Drops the content. Does nothing if `file` is zeroed or closed. */
 void outfile_discard(struct outfile *file);
 
 /* Opens, writes and commits. */
-bool outfile_write(const char *path, enum outfile_kind kind, const void *data, size_t size,
-                   struct err *err);
+[[nodiscard]] bool outfile_write(const char *path, enum outfile_kind kind, const void *data,
+                                 size_t size, struct err *err);
 
 #endif

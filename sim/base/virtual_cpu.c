@@ -110,15 +110,13 @@ uint64_t virtual_cpu_host(void)
     return 0;
 }
 
-uint64_t virtual_cpu_within(uint64_t features)
+uint64_t virtual_cpu_within(uint64_t)
 {
-    (void)features;
     return VIRTUAL_CPU;
 }
 
-static const char *level_of(uint64_t features)
+static const char *level_of(uint64_t)
 {
-    (void)features;
     return "virtual";
 }
 #endif

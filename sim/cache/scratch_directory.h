@@ -11,6 +11,6 @@
 /* Returns its path, which has no links and at most `length_max` bytes, or NULL. It is in the first
  * of $TMPDIR, /var/tmp, /tmp, /dev/shm and $HOME that is writable and allows programs to
  * run. A process has at most one. Its subdirectories must stay accessible to their owner. */
-const char *scratch_directory_create(size_t length_max, struct err *err);
+[[nodiscard]] const char *scratch_directory_create(size_t length_max, struct err *err);
 
 #endif

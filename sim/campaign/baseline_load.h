@@ -15,8 +15,9 @@ struct baseline_load_options {
     const char *name;
     bool is_chosen;
 };
-bool baseline_load_open(struct baseline *baseline, const struct baseline_load_options *options,
-                        struct plan *plan, struct err *err);
+[[nodiscard]] bool baseline_load_open(struct baseline *baseline,
+                                      const struct baseline_load_options *options,
+                                      struct plan *plan, struct err *err);
 void baseline_load_close(struct baseline *baseline);
 
 #endif

@@ -42,8 +42,9 @@ struct difference {
 };
 
 /* Appends a struct difference for each. Their texts are in the arena. */
-bool differences_find(struct results *results, int64_t run_id, const struct run_spec *spec,
-                      struct arena *arena, struct vec *differences, struct err *err);
+[[nodiscard]] bool differences_find(struct results *results, int64_t run_id,
+                                    const struct run_spec *spec, struct arena *arena,
+                                    struct vec *differences, struct err *err);
 /* The same for the build and the host that made a bundle. */
 void differences_find_in_bundle(const struct run_bundle *bundle, const struct run_spec *spec,
                                 struct arena *arena, struct vec *differences);
@@ -53,8 +54,9 @@ void differences_add_note(const char *subject, struct arena *arena, struct vec *
 void differences_add_exposure(const struct run_spec *spec, struct arena *arena,
                               struct vec *differences);
 /* The same as differences_find for images and bind mounts only. */
-bool differences_find_images(struct results *results, int64_t run_id, const struct run_spec *spec,
-                             struct arena *arena, struct vec *differences, struct err *err);
+[[nodiscard]] bool differences_find_images(struct results *results, int64_t run_id,
+                                           const struct run_spec *spec, struct arena *arena,
+                                           struct vec *differences, struct err *err);
 /* The kind's name in JSON, such as "scenario". */
 const char *differences_kind_name(enum difference_kind kind);
 

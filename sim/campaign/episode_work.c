@@ -215,10 +215,9 @@ static bool next_order(void *context, struct order *order)
 
 /* The repetition of a stored episode follows its recording. */
 static bool find_recording(const struct pool_options *pool, const struct order *order,
-                           struct vec *bytes, struct err *err)
+                           struct vec *bytes, struct err *)
 {
     struct round *round = pool->context;
-    (void)err;
     if (episode_cache_read(pool->episode_caches[order->cell], key_of(round->work, order),
                            &round->stored)) {
         vec_append_all(bytes, round->stored.recording.items, round->stored.recording.count);

@@ -23,10 +23,11 @@ struct episode_work {
  * seeds. Only the merged results then have its runs. */
 bool episode_work_is_divided(const struct plan *plan, uint32_t cell, const struct shard *shard);
 /* Runs and stores what all cells lack for the seed of this order, unless the pool is cancelled. */
-bool episode_work_run(const struct episode_work *work, struct order run, struct err *err);
+[[nodiscard]] bool episode_work_run(const struct episode_work *work, struct order run,
+                                    struct err *err);
 void episode_work_release(const struct episode_work *work);
 /* Adds the runs to merged results whose shards have divided them, if no episode is missing. */
-bool episode_work_join(struct results *results, const struct plan *plan, const struct asked *asked,
-                       uint64_t *added, struct err *err);
+[[nodiscard]] bool episode_work_join(struct results *results, const struct plan *plan,
+                                     const struct asked *asked, uint64_t *added, struct err *err);
 
 #endif

@@ -36,9 +36,11 @@ bool freshness_is_newer(const struct stamp *shard, bool is_sibling, struct resul
                         const struct stamp *own);
 
 /* Records in `results` that it is at least as new as these shards (struct stamp). */
-bool freshness_record(struct results *results, const struct vec *shards, struct err *err);
+[[nodiscard]] bool freshness_record(struct results *results, const struct vec *shards,
+                                    struct err *err);
 /* The same for all shards in `directory`. */
-bool freshness_record_directory(struct results *results, const char *directory, struct err *err);
+[[nodiscard]] bool freshness_record_directory(struct results *results, const char *directory,
+                                              struct err *err);
 
 /* Returns why the results file at `path` is stale and how to update it. NULL: it is current.
  * Also records that text as a warning, which the caller prints. */

@@ -31,6 +31,7 @@ bool identity_asks_otherwise(const struct run_spec *left, const struct run_spec 
 /* Renormalises the cells that other builds stored, so that they are found even if the scenario
  * format has new keys, or they predate cell identities. `plan` supplies the scenario's
  * directory. */
-bool identity_read_stored(struct results *results, const struct plan *plan, struct err *err);
+[[nodiscard]] bool identity_read_stored(struct results *results, const struct plan *plan,
+                                        struct err *err);
 
 #endif

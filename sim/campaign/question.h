@@ -17,13 +17,13 @@ struct question_options {
 
 /* Fills `asked`, whose memory belongs to the plan. Seeds that a gate or a precision target no
  * longer needs are determined from `results`, as in a campaign. Fails if they cannot be read. */
-bool question_of_plan(struct plan *plan, const struct question_options *options,
-                      struct results *results, struct asked *asked, struct err *err);
+[[nodiscard]] bool question_of_plan(struct plan *plan, const struct question_options *options,
+                                    struct results *results, struct asked *asked, struct err *err);
 
 /* Stores the planned runs in the results file before any is run, so that a reader during the
  * campaign, or after a kill, knows which are missing. */
-bool question_keep(struct plan *plan, const int64_t *cell_ids, struct results *results,
-                   struct err *err);
+[[nodiscard]] bool question_keep(struct plan *plan, const int64_t *cell_ids,
+                                 struct results *results, struct err *err);
 
 /* The seeds of the plan as it would be written, "1..20,42", in its arena. */
 const char *question_seeds(struct plan *plan);

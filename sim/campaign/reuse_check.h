@@ -22,8 +22,9 @@ bool reuse_check_is_needed(const struct results_found *found);
 /* Repeats REUSE_CHECK_PERCENT of the stored runs that the plan would reuse, at least one. `found`:
  * the cells in the file. Uses all of `pool` except the callbacks for orders and deliveries. On a
  * mismatch, `difference` names the run. */
-bool reuse_check_run(struct results *results, const struct pool_options *pool,
-                     const struct results_found *found, enum reuse_check_outcome *outcome,
-                     char difference[REUSE_CHECK_DIFFERENCE_SIZE], struct err *err);
+[[nodiscard]] bool reuse_check_run(struct results *results, const struct pool_options *pool,
+                                   const struct results_found *found,
+                                   enum reuse_check_outcome *outcome,
+                                   char difference[REUSE_CHECK_DIFFERENCE_SIZE], struct err *err);
 
 #endif

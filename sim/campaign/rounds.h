@@ -13,6 +13,7 @@
 /* Computes how many of its first seeds each cell has after the next round, or 0 if it needs no
  * more. It reads the merged results in the directory `out` (NULL: the default). The array is in the
  * plan's arena. Fails if the results cannot be read, or no cell can stop early. */
-bool rounds_find(struct plan *plan, const char *out, const uint64_t **ends, struct err *err);
+[[nodiscard]] bool rounds_find(struct plan *plan, const char *out, const uint64_t **ends,
+                               struct err *err);
 
 #endif

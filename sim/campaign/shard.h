@@ -20,7 +20,8 @@ struct shard {
 
 /* Parses "3/8", "auto" or "auto/8". "auto" takes the shard from a job scheduler's variables, which
  * `engine` then names. Otherwise `engine` is empty. */
-bool shard_parse(const char *text, struct shard *shard, struct text *engine, struct err *err);
+[[nodiscard]] bool shard_parse(const char *text, struct shard *shard, struct text *engine,
+                               struct err *err);
 /* The shard that a run belongs to, from 1. */
 uint32_t shard_of(const struct results_identity *identity, const struct run_spec *spec,
                   uint64_t seed, uint32_t count);

@@ -24,12 +24,13 @@ struct shard_merge {
 
 /* Adds the runs of the files (struct stamp) to `results` and stores the outcome, as a campaign
  * does. `name` is what messages call `results`. After a failure, discard `results`. */
-bool shard_merge_run(struct shard_merge *joining, struct results *results, const char *name,
-                     const struct vec *files, struct err *err);
+[[nodiscard]] bool shard_merge_run(struct shard_merge *joining, struct results *results,
+                                   const char *name, const struct vec *files, struct err *err);
 void shard_merge_release(struct shard_merge *joining);
 
 /* Adds a line for each shard that lacks runs of the plan. Adds nothing if there were no shards. */
-bool shard_merge_tell_absent(struct results *results, const struct plan *plan,
-                             const struct asked *asked, struct text *text, struct err *err);
+[[nodiscard]] bool shard_merge_tell_absent(struct results *results, const struct plan *plan,
+                                           const struct asked *asked, struct text *text,
+                                           struct err *err);
 
 #endif

@@ -22,13 +22,13 @@ struct stored {
 /* Opens the newest campaign. `seeds` selects the seeds to evaluate; NULL: those it planned. Queries
  * on `results` then see only these. Sets `err` on failure, for example if the file contains an
  * experiment, which has no expectations. */
-bool stored_open(struct stored *stored, struct results *results, const char *seeds,
-                 struct err *err);
+[[nodiscard]] bool stored_open(struct stored *stored, struct results *results, const char *seeds,
+                               struct err *err);
 /* Completes the outcome with data that only the file has: the original lines of the scenario and,
  * with `has_digest`, the file's digest, which requires reading all of it. Queries then see all runs
  * again. */
-bool stored_complete(struct results *results, bool has_digest, struct outcome *outcome,
-                     struct err *err);
+[[nodiscard]] bool stored_complete(struct results *results, bool has_digest,
+                                   struct outcome *outcome, struct err *err);
 void stored_close(struct stored *stored);
 
 #endif

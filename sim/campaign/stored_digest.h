@@ -37,7 +37,8 @@ struct stored_digest {
 
 /* True if the stored scenario text gives the same runs as the cell. */
 bool stored_digest_describes(const char *yaml, const struct cell *cell);
-bool stored_digest_find(struct results *results, const struct stored_question *question,
-                        struct stored_digest *stored, struct err *err);
+[[nodiscard]] bool stored_digest_find(struct results *results,
+                                      const struct stored_question *question,
+                                      struct stored_digest *stored, struct err *err);
 
 #endif

@@ -108,9 +108,8 @@ static void pass_delivery(void *context, const struct delivery *delivery)
     runs->on_delivery(runs->context, delivery);
 }
 
-static bool is_cancelled(void *context)
+static bool is_cancelled(void *)
 {
-    (void)context;
     return interrupt_seen();
 }
 

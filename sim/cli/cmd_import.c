@@ -150,9 +150,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 }
 
 /* Adds the kinds in the table to the help text. */
-static char *add_kinds(int key, const char *text, void *input)
+static char *add_kinds(int key, const char *text, void *)
 {
-    (void)input;
     if (key != ARGP_KEY_HELP_POST_DOC) {
         return (char *)(uintptr_t)text; /* argp frees only a new text */
     }

@@ -37,10 +37,9 @@ struct arguments {
     bool is_quiet;
 };
 
-static error_t parse(int key, char *argument, struct argp_state *state)
+static error_t parse(int key, char *, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
-    (void)argument;
     switch (key) {
     case 'R':
         arguments->is_restart = true;

@@ -32,11 +32,11 @@ struct cost_file {
 };
 
 /* False: the path names a file that must not be replaced. */
-bool cost_file_init(struct cost_file *file, const struct run_spec *spec, struct arena *arena,
-                    struct err *err);
+[[nodiscard]] bool cost_file_init(struct cost_file *file, const struct run_spec *spec,
+                                  struct arena *arena, struct err *err);
 /* `results` is indexed by group. A rejected group keeps its present entry. */
-bool cost_file_write(const struct cost_file *file, const struct cost_result *results,
-                     struct err *err);
+[[nodiscard]] bool cost_file_write(const struct cost_file *file, const struct cost_result *results,
+                                   struct err *err);
 /* A duration with three significant digits. */
 const char *cost_file_format_ns(double ns, char text[32]);
 

@@ -18,9 +18,8 @@
 static char *path;
 static pid_t owner; /* forked workers inherit the handler */
 
-static void write_file(int status, void *unused)
+static void write_file(int status, void *)
 {
-    (void)unused;
     if (getpid() != owner) {
         return;
     }

@@ -22,9 +22,8 @@ static const char *named_file;
 static bool is_loaded;
 static int64_t run_id;
 
-static error_t parse(int key, char *argument, struct argp_state *state)
+static error_t parse(int key, char *argument, struct argp_state *)
 {
-    (void)state;
     named_file = key == KEY_FILE ? argument : named_file;
     return key == KEY_FILE ? 0 : ARGP_ERR_UNKNOWN;
 }

@@ -46,9 +46,8 @@ static bool step(struct world *world, int64_t until_ns)
     return !world->is_cpu_spent && !world->is_spinning && world_fire_held(world, until_ns);
 }
 
-static void on_alarm(void *context, struct sched_event *event)
+static void on_alarm(void *, struct sched_event *)
 {
-    (void)context, (void)event;
 }
 
 /* Time advances only to an event. */
@@ -61,10 +60,8 @@ static void pass_time(struct survey_visit *visit, int64_t ns)
     }
 }
 
-static void on_dialogue(struct dialogue *dialogue, enum dialogue_event event,
-                        const struct dialogue_origin *origin)
+static void on_dialogue(struct dialogue *, enum dialogue_event, const struct dialogue_origin *)
 {
-    (void)dialogue, (void)event, (void)origin;
 }
 
 static void on_data(struct exchange *exchange, const char *data, size_t size)

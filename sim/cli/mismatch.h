@@ -37,8 +37,8 @@ void mismatch_init(struct mismatch *mismatch, const struct run_spec *spec);
 void mismatch_release(struct mismatch *mismatch);
 
 /* Each of these three lists the differences from the original run. */
-bool mismatch_compare_stored(struct mismatch *mismatch, struct results *results,
-                             const struct stored_digest *stored, struct err *err);
+[[nodiscard]] bool mismatch_compare_stored(struct mismatch *mismatch, struct results *results,
+                                           const struct stored_digest *stored, struct err *err);
 void mismatch_compare_bundle(struct mismatch *mismatch);
 /* Looks for the run with question->digest in the bundle in use, and in the plan's results. `out`
  * is as for find_results_of. It lists nothing if there is no such run. */

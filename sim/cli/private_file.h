@@ -8,9 +8,9 @@
 
 /* As outfile_open and outfile_write. If squall has read such values, only the owner can read the
  * file, and a message says so. */
-bool private_file_open(struct outfile *file, const char *path, enum outfile_kind kind,
-                       struct err *err);
-bool private_file_write(const char *path, enum outfile_kind kind, const struct text *text,
-                        struct err *err);
+[[nodiscard]] bool private_file_open(struct outfile *file, const char *path, enum outfile_kind kind,
+                                     struct err *err);
+[[nodiscard]] bool private_file_write(const char *path, enum outfile_kind kind,
+                                      const struct text *text, struct err *err);
 
 #endif

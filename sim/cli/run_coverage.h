@@ -9,8 +9,8 @@
 
 /* Calls campaign_run, and writes the directory coverage/ next to the results. Returns lines for the
  * summary, which belong to the plan. NULL: `err` has the cause. */
-const char *run_coverage(struct folder *folder, struct plan *plan,
-                         const struct campaign_options *options, struct campaign_outcome *outcome,
-                         struct err *err);
+[[nodiscard]] const char *run_coverage(struct folder *folder, struct plan *plan,
+                                       const struct campaign_options *options,
+                                       struct campaign_outcome *outcome, struct err *err);
 
 #endif

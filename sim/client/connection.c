@@ -216,15 +216,13 @@ static void reject(struct connection *connection)
     }
 }
 
-static void advance_late(struct sq_env *env, void *argument)
+static void advance_late(struct sq_env *, void *argument)
 {
-    (void)env;
     advance(argument);
 }
 
-static void reject_late(struct sq_env *env, void *argument)
+static void reject_late(struct sq_env *, void *argument)
 {
-    (void)env;
     reject(argument);
 }
 
@@ -235,9 +233,8 @@ static void trace(const struct connection *connection)
                 connection->number);
 }
 
-static void on_timer(void *context, struct sched_event *event)
+static void on_timer(void *context, struct sched_event *)
 {
-    (void)event;
     struct connection *connection = context;
     const struct stub_caller *caller = &connection->stub->caller;
     connection->timer = 0;
@@ -249,9 +246,8 @@ static void on_timer(void *context, struct sched_event *event)
     }
 }
 
-static void on_refusal(void *context, struct sched_event *event)
+static void on_refusal(void *context, struct sched_event *)
 {
-    (void)event;
     struct connection *connection = context;
     const struct stub_caller *caller = &connection->stub->caller;
     connection->refusal = 0;

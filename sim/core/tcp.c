@@ -254,11 +254,10 @@ static bool is_hopeless(struct tcp *tcp)
     return tcp->timeouts > 1 && now - tcp->resent_since_ns >= tcp->give_up_ns;
 }
 
-static void on_timer(void *context, struct sched_event *event)
+static void on_timer(void *context, struct sched_event *)
 {
     struct tcp *tcp = context;
     const int64_t now = world_now(tcp->world);
-    (void)event;
     tcp->timer = 0;
     tcp_settle(tcp);
     if (tcp->first == NULL) {

@@ -52,10 +52,9 @@ static uint32_t room_of(const struct tcp *tcp)
 
 /* -------------------------------------------------------------------------------------- waiting */
 
-static void on_wakeup(void *context, struct sched_event *event)
+static void on_wakeup(void *context, struct sched_event *)
 {
     struct tcp *tcp = context;
-    (void)event;
     tcp->wakeup = 0;
     if (tcp->window.is_on) {
         tcp_window_resume(tcp);

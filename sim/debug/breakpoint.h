@@ -50,7 +50,7 @@ void breakpoint_at(struct breakpoint *halt, struct world *world, uint64_t record
 /* Replaces this process with gdb, which runs `squall replay` with these arguments up to the record,
  * or to the crash after it. gdb then runs the commands, which end with NULL. Returns only on
  * failure. */
-bool breakpoint_debug(char **argv, const char *const *commands, uint64_t record, bool has_crashed,
-                      struct err *err);
+[[nodiscard]] bool breakpoint_debug(char **argv, const char *const *commands, uint64_t record,
+                                    bool has_crashed, struct err *err);
 
 #endif

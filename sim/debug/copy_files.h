@@ -21,9 +21,9 @@ struct copy_files_count {
 };
 
 /* True if the directory is new or empty. */
-bool copy_files_check(const char *directory, struct err *err);
+[[nodiscard]] bool copy_files_check(const char *directory, struct err *err);
 /* Crashes all nodes of a held run (world_hold). After an error, it still copies the other files. */
-bool copy_files(struct world *world, const struct copy_files_options *options,
-                struct copy_files_count *count, struct err *err);
+[[nodiscard]] bool copy_files(struct world *world, const struct copy_files_options *options,
+                              struct copy_files_count *count, struct err *err);
 
 #endif

@@ -19,7 +19,7 @@ struct disk_history_place {
 };
 
 /* True if the directory is new or empty, so that writing repositories touches no user file. */
-bool disk_history_is_free(const char *folder, struct err *err);
+[[nodiscard]] bool disk_history_is_free(const char *folder, struct err *err);
 
 struct disk_history_order {
     const char *folder; /* receives n1.git and so on, on success */
@@ -32,7 +32,7 @@ struct disk_history_order {
 /* Runs up to `until` and writes the repositories. runner_finish ends the run. On failure no
  * repository is written, and the run may have stopped anywhere. Failure without an error means an
  * interrupt. */
-bool disk_history_write(const struct seed_request *run, const struct disk_history_order *order,
-                        struct err *err);
+[[nodiscard]] bool disk_history_write(const struct seed_request *run,
+                                      const struct disk_history_order *order, struct err *err);
 
 #endif

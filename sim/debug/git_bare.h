@@ -14,6 +14,6 @@ bool git_bare_is_on(struct disk *disk);
 /* Gets the commit id of HEAD. Returns false if there is no history. */
 bool git_bare_tip(struct disk *disk, char tip[GIT_BARE_NAME_SIZE]);
 /* Copies the repository and all other files to a directory, as the page cache shows them. */
-bool git_bare_copy(struct disk *disk, const char *folder, struct err *err);
+[[nodiscard]] bool git_bare_copy(struct disk *disk, const char *folder, struct err *err);
 
 #endif

@@ -16,15 +16,16 @@ struct git_import {
 };
 
 /* The directory must not exist. The caller must ignore SIGPIPE. */
-bool git_import_begin(struct git_import *import, const char *folder, struct err *err);
+[[nodiscard]] bool git_import_begin(struct git_import *import, const char *folder, struct err *err);
 /* The same for an existing repository. */
-bool git_import_resume(struct git_import *import, const char *folder, struct err *err);
+[[nodiscard]] bool git_import_resume(struct git_import *import, const char *folder,
+                                     struct err *err);
 /* A `data` command. */
 void git_import_data(const struct git_import *import, const void *data, size_t size);
 /* Makes git stop reading without an error message. Call git_import_end afterwards. */
 void git_import_give_up(const struct git_import *import);
 /* Returns false if the import is incomplete. git has printed the reason on stderr. */
-bool git_import_end(struct git_import *import, struct err *err);
+[[nodiscard]] bool git_import_end(struct git_import *import, struct err *err);
 
 /* Removes unreachable objects, as `git gc` does after two weeks. A damaged repository is left
  * untouched, so that `git fsck` can diagnose it. */

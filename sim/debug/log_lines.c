@@ -68,12 +68,11 @@ static void print_held(struct log_lines *lines)
     (void)fflush(stdout);
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct log_lines *lines = (struct log_lines *)sink;
     const bool is_starting = lines->world->trace.is_starting;
-    (void)number;
     if (lines->held.length > (is_starting ? HELD_BYTES_MAX : 0)) {
         print_held(lines);
     }

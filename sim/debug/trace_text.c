@@ -26,11 +26,10 @@ static bool is_telling(const struct trace_record *record, const void *subject)
            record->kind != TRACE_LOAD && (record->kind != TRACE_DISK || subject != NULL);
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct trace_text *reader = (struct trace_text *)sink;
-    (void)number;
     const bool is_handling = record->kind == TRACE_BEGIN || record->kind == TRACE_END;
     if (reader->records != NULL && trace_is_counted(record->kind)) {
         fwrite(record, sizeof(*record), 1, reader->records);

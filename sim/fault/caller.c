@@ -63,9 +63,8 @@ static void set_group_policy(const struct fault_set *set, uint32_t index)
 }
 
 /* Recomputes the scales of the fault's loads from the active faults. */
-void strike_scale(struct fault_process *process, struct node *node)
+void strike_scale(struct fault_process *process, struct node *)
 {
-    (void)node;
     for (uint32_t i = 0; i < process->set->world->spec->load_count; i++) {
         if (process->fault->loads[i]) {
             set_scale(process->set, i);
@@ -79,9 +78,8 @@ void revert_scale(struct fault_process *process, struct node *node)
 }
 
 /* Recomputes the policies of the fault's callers from the active faults. */
-void strike_policy(struct fault_process *process, struct node *node)
+void strike_policy(struct fault_process *process, struct node *)
 {
-    (void)node;
     const struct run_spec *spec = process->set->world->spec;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         if (process->fault->loads[i]) {

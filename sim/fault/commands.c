@@ -11,10 +11,9 @@
 /* A command may do its work first and then wait, so early moments are more likely. */
 #define HALVINGS 8
 
-static void fire_event(void *context, struct sched_event *event)
+static void fire_event(void *context, struct sched_event *)
 {
     const struct operator_job *job = context;
-    (void)event;
     if (operator_job_is_running(job)) {
         node_happen(job->node, SPEC_EVENT_COMMAND, 0, NULL);
     }

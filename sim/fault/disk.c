@@ -172,9 +172,8 @@ void strike_bit_rot(struct fault_process *process, struct node *node)
 }
 
 /* A disk fault ends on all its nodes together, so the first node removes all filters. */
-void revert_disk(struct fault_process *process, struct node *node)
+void revert_disk(struct fault_process *process, struct node *)
 {
-    (void)node;
     struct fault_set *set = process->set;
     while (process->disks != NULL) {
         struct fault_disk *disk = process->disks;

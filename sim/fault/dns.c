@@ -10,9 +10,8 @@
 #include "sim/fault/process.h"
 #include "sim/spec/dns.h"
 
-void strike_lookups(struct fault_process *process, struct node *node)
+void strike_lookups(struct fault_process *, struct node *)
 {
-    (void)process, (void)node;
 }
 
 static bool matches(const struct fault_process *process, const char *name)
@@ -32,10 +31,9 @@ static void replace(struct dns_answer *answer, ns_rcode rcode)
     answer->is_injected = true;
 }
 
-static bool fail(struct fault_process *process, const struct dns_question *question,
+static bool fail(struct fault_process *process, const struct dns_question *,
                  struct dns_answer *answer)
 {
-    (void)question;
     const struct spec_fault *fault = process->fault;
     static const ns_rcode rcodes[] = {[SPEC_DNS_SERVFAIL] = ns_r_servfail,
                                       [SPEC_DNS_NXDOMAIN] = ns_r_nxdomain,
@@ -66,19 +64,15 @@ static bool randomize(struct fault_process *process, const struct dns_question *
     return true;
 }
 
-static bool drop(struct fault_process *process, const struct dns_question *question,
-                 struct dns_answer *answer)
+static bool drop(struct fault_process *, const struct dns_question *, struct dns_answer *answer)
 {
-    (void)process;
-    (void)question;
     answer->is_dropped = true;
     return true;
 }
 
-static bool slow_down(struct fault_process *process, const struct dns_question *question,
+static bool slow_down(struct fault_process *process, const struct dns_question *,
                       struct dns_answer *answer)
 {
-    (void)question;
     const int64_t delay_ns = dist_sample(&process->fault->delay, &process->what);
     answer->delay_ns = time_add(answer->delay_ns, delay_ns);
     return delay_ns > 0;

@@ -166,10 +166,9 @@ int64_t fault_isolation_ns(const struct fault_set *set, int64_t window_ns)
     return ns;
 }
 
-static void open_window(void *context, struct sched_event *event)
+static void open_window(void *context, struct sched_event *)
 {
     struct fault_process *process = context;
-    (void)event;
     aim_open_window(process);
     fault_strike_at(process, process->aim.due_ns);
 }

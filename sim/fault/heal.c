@@ -55,9 +55,8 @@ void fault_cease(struct fault_set *set)
     }
 }
 
-static void on_cease(void *context, struct sched_event *event)
+static void on_cease(void *context, struct sched_event *)
 {
-    (void)event;
     fault_cease(context);
 }
 

@@ -57,9 +57,8 @@ void revert_memory(struct fault_process *process, struct node *node)
     set_limits(process->set, node);
 }
 
-static void count_kill(struct sq_env *env, void *process)
+static void count_kill(struct sq_env *, void *process)
 {
-    (void)env;
     fault_pass(process, true);
 }
 

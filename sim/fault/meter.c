@@ -42,34 +42,27 @@ static void read_cpu(const struct fault_process *process, struct node *node,
     }
 }
 
-static void read_connections(const struct fault_process *process, struct node *node,
+static void read_connections(const struct fault_process *, struct node *node,
                              struct fault_count *sum)
 {
-    (void)process;
     sum->passed += node->acceptor.asked;
     sum->changed += node->acceptor.refused;
 }
 
-static void read_malloc(const struct fault_process *process, struct node *node,
-                        struct fault_count *sum)
+static void read_malloc(const struct fault_process *, struct node *node, struct fault_count *sum)
 {
-    (void)process;
     sum->passed += node->scarcity.asked;
     sum->changed += node->scarcity.failed;
 }
 
-static void read_memory(const struct fault_process *process, struct node *node,
-                        struct fault_count *sum)
+static void read_memory(const struct fault_process *, struct node *node, struct fault_count *sum)
 {
-    (void)process;
     sum->passed += operator_memory(node)->allocations;
     sum->changed += operator_memory(node)->exceeded;
 }
 
-static void read_stalls(const struct fault_process *process, struct node *node,
-                        struct fault_count *sum)
+static void read_stalls(const struct fault_process *, struct node *node, struct fault_count *sum)
 {
-    (void)process;
     sum->passed += operator_stalls(node)->calls;
     sum->changed += operator_stalls(node)->stalled;
 }

@@ -130,9 +130,8 @@ static void pass(const struct net_filter *filter, const struct net_verdict *verd
     fault_pass(((const struct fault_link *)filter)->process, is_changed && !verdict->is_dropped);
 }
 
-static void cut(struct net_filter *filter, struct net_verdict *verdict, struct net_frame frame)
+static void cut(struct net_filter *filter, struct net_verdict *verdict, struct net_frame)
 {
-    (void)frame;
     pass(filter, verdict, true);
     verdict->is_dropped = true;
 }
@@ -179,9 +178,8 @@ static void lose(struct net_filter *filter, struct net_verdict *verdict, struct 
     verdict->is_dropped |= is_lost;
 }
 
-static void copy(struct net_filter *filter, struct net_verdict *verdict, struct net_frame frame)
+static void copy(struct net_filter *filter, struct net_verdict *verdict, struct net_frame)
 {
-    (void)frame;
     const bool is_copied = is_hit(filter);
     pass(filter, verdict, is_copied);
     verdict->copies += is_copied ? 1 : 0;
@@ -459,9 +457,8 @@ static void make_links(const struct fault_process *process)
     }
 }
 
-void strike_links(struct fault_process *process, struct node *node)
+void strike_links(struct fault_process *process, struct node *)
 {
-    (void)node;
     if (process->cover.filter_of == NULL) { /* once for all target nodes */
         process->cover.filter_of = filter_of;
         net_cover_add(process->set->world->net, &process->cover);
@@ -470,9 +467,8 @@ void strike_links(struct fault_process *process, struct node *node)
 }
 
 /* A network fault ends on all its nodes together, so the first node removes all filters. */
-void revert_links(struct fault_process *process, struct node *node)
+void revert_links(struct fault_process *process, struct node *)
 {
-    (void)node;
     struct fault_set *set = process->set;
     if (process->cover.filter_of != NULL) {
         process->cover.filter_of = NULL;

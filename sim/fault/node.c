@@ -377,10 +377,8 @@ void strike_upgrade(struct fault_process *process, struct node *node)
     }
 }
 
-void revert_nothing(struct fault_process *process, struct node *node)
+void revert_nothing(struct fault_process *, struct node *)
 {
-    (void)process;
-    (void)node;
 }
 
 void strike_pause(struct fault_process *process, struct node *node)

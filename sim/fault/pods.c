@@ -168,9 +168,8 @@ void strike_pods(struct fault_process *process, struct node *node)
     }
 }
 
-void revert_drain(struct fault_process *process, struct node *node)
+void revert_drain(struct fault_process *, struct node *node)
 {
-    (void)process;
     controller_wake(node);
 }
 

@@ -42,10 +42,9 @@ static void schedule(struct node *node)
     event->context = node;
 }
 
-static void poll_node(void *context, struct sched_event *event)
+static void poll_node(void *context, struct sched_event *)
 {
     struct node *node = context;
-    (void)event;
     if (!fault_may_start(node->world->faults, node)) {
         return;
     }

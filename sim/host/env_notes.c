@@ -61,9 +61,8 @@ void env_input_status(struct sq_env *env, const char *path)
     env_check_bundle(env);
 }
 
-void env_host_error(struct sq_env *env, const char *text)
+void env_host_error(struct sq_env *, const char *text)
 {
-    (void)env;
     machine_refused("%s", text);
 }
 

@@ -29,18 +29,18 @@ struct image_archive_member {
 bool image_archive_is_compressed(int file, uint64_t offset);
 /* Decompresses all of `from`, which may be a pipe, into `to`. Other data is copied. `name` is for
  * the progress lines. */
-bool image_archive_spool(int from, int to, const char *name, struct err *err);
+[[nodiscard]] bool image_archive_spool(int from, int to, const char *name, struct err *err);
 
 /* `file` is a directory or an uncompressed archive. The archive owns it. Call image_archive_close
  * also after a failure. */
-bool image_archive_open(struct image_archive *archive, int file, struct err *err);
+[[nodiscard]] bool image_archive_open(struct image_archive *archive, int file, struct err *err);
 void image_archive_close(struct image_archive *archive);
 
 bool image_archive_has(struct image_archive *archive, const char *name);
-bool image_archive_open_member(struct image_archive *archive, const char *name,
-                               struct image_archive_member *member, struct err *err);
+[[nodiscard]] bool image_archive_open_member(struct image_archive *archive, const char *name,
+                                             struct image_archive_member *member, struct err *err);
 /* Returns the member's text, which is valid JSON, or NULL. */
-const char *image_archive_read_json(struct image_archive *archive, const char *name,
-                                    struct err *err);
+[[nodiscard]] const char *image_archive_read_json(struct image_archive *archive, const char *name,
+                                                  struct err *err);
 
 #endif

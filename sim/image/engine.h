@@ -17,6 +17,7 @@ enum engine_answer {
 enum engine_answer engine_inspect(const char *tool, const char *name, char id[PACK_DIGEST_SIZE],
                                   struct err *err);
 /* Writes the image's archive to `file`. `name` is for the progress lines. */
-bool engine_save(const char *tool, const char *id, const char *name, int file, struct err *err);
+[[nodiscard]] bool engine_save(const char *tool, const char *id, const char *name, int file,
+                               struct err *err);
 
 #endif

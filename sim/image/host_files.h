@@ -13,6 +13,7 @@
 /* Fills a new tree, sets its digest, and finishes it. Sockets, devices and directories with
  * squall's results are left out. A missing path gives an empty directory of root, as in Docker,
  * and a warning. */
-bool host_files_pack(const char *path, bool keeps_permissions, struct tree *tree, struct err *err);
+[[nodiscard]] bool host_files_pack(const char *path, bool keeps_permissions, struct tree *tree,
+                                   struct err *err);
 
 #endif

@@ -41,12 +41,11 @@ struct reading {
 
 /* ------------------------------------------------------------------------------------- streams */
 
-static la_ssize_t read_stored(struct archive *reader, void *context, const void **data)
+static la_ssize_t read_stored(struct archive *, void *context, const void **data)
 {
     struct reading *reading = context;
     struct image_archive_member *rest = &reading->rest;
     const size_t size = rest->size < CHUNK_BYTES ? rest->size : CHUNK_BYTES;
-    (void)reader;
     *data = reading->stored;
     if (pread(rest->file, reading->stored, size, (off_t)rest->offset) != (ssize_t)size) {
         reading->failure = "the file cannot be read to its end";

@@ -16,7 +16,7 @@ struct layer {
 };
 
 /* Also verifies both digests. After a failure, the tree must not be used. */
-bool layer_apply(const struct layer *layer, struct image_archive *archive, struct tree *tree,
-                 struct import_meter *meter, struct err *err);
+[[nodiscard]] bool layer_apply(const struct layer *layer, struct image_archive *archive,
+                               struct tree *tree, struct import_meter *meter, struct err *err);
 
 #endif

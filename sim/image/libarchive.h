@@ -65,7 +65,7 @@ extern struct libarchive {
 } libarchive;
 
 /* Fills `libarchive`, once. */
-bool libarchive_load(struct err *err);
+[[nodiscard]] bool libarchive_load(struct err *err);
 /* A new reader of uncompressed tar archives, which is not open yet. */
 struct archive *libarchive_new_tar(void);
 /* A new reader that decompresses gzip and zstd, and passes other data unchanged. After it is open,

@@ -19,12 +19,12 @@ struct manifest {
 
 /* `name` is an image name, NAME@DIGEST, or "" for the archive's only image. With `may_be_tag`, it
  * can also be the tag of an image, unless another image has it as its name. */
-bool manifest_find(struct image_archive *archive, const char *name, bool may_be_tag,
-                   struct manifest *manifest, struct err *err);
+[[nodiscard]] bool manifest_find(struct image_archive *archive, const char *name, bool may_be_tag,
+                                 struct manifest *manifest, struct err *err);
 /* The names of the archive's images for a message, separated by commas. */
 const char *manifest_list_names(struct image_archive *archive);
 /* Applies all layers to a new tree, and sets its configuration and digest. */
-bool manifest_unpack(const struct manifest *manifest, struct image_archive *archive,
-                     const char *name, struct tree *tree, struct err *err);
+[[nodiscard]] bool manifest_unpack(const struct manifest *manifest, struct image_archive *archive,
+                                   const char *name, struct tree *tree, struct err *err);
 
 #endif

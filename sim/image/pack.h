@@ -86,7 +86,7 @@ struct pack {
 };
 
 /* Maps and validates a pack. The pack owns `file`, which is closed after a failure. */
-bool pack_open(struct pack *pack, int file, struct err *err);
+[[nodiscard]] bool pack_open(struct pack *pack, int file, struct err *err);
 void pack_close(struct pack *pack);
 
 const struct pack_inode *pack_inode(const struct pack *pack, uint32_t inode);

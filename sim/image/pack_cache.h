@@ -12,8 +12,8 @@
 bool pack_cache_open(const char *id, struct pack *pack);
 /* Opens the image's pack, and creates it first if necessary. Of several processes, one creates it
  * while the others wait. `name` is for messages. */
-bool pack_cache_import(const struct manifest *manifest, struct image_archive *archive,
-                       const char *name, struct pack *pack, struct err *err);
+[[nodiscard]] bool pack_cache_import(const struct manifest *manifest, struct image_archive *archive,
+                                     const char *name, struct pack *pack, struct err *err);
 
 /* An alias is a short text under a key. Reading a missing one gives "". */
 void pack_cache_read_alias(uint64_t key, char text[PACK_DIGEST_SIZE]);
@@ -22,8 +22,8 @@ void pack_cache_write_alias(uint64_t key, const char *text);
 /* Returns a temporary file without a name, or -1. */
 int pack_cache_scratch(struct err *err);
 /* Opens the pack in `file` through a new, read-only descriptor. */
-bool pack_cache_reopen(int file, struct pack *pack, struct err *err);
+[[nodiscard]] bool pack_cache_reopen(int file, struct pack *pack, struct err *err);
 /* Replaces a pack on a `noexec` file system by a copy in memory. A failure closes the pack. */
-bool pack_cache_allow_execution(struct pack *pack, struct err *err);
+[[nodiscard]] bool pack_cache_allow_execution(struct pack *pack, struct err *err);
 
 #endif

@@ -51,14 +51,14 @@ struct run_bundle_contents {
 
 /* Writes a bundle to a descriptor. Of `view`, it takes only `directory`; the records have the rest.
  * The caller initializes `contents`, whose texts belong to the arena. */
-bool run_bundle_write(int file, const struct run_bundle *bundle,
-                      const struct run_bundle_sources *sources, struct arena *arena,
-                      struct run_bundle_contents *contents, struct err *err);
+[[nodiscard]] bool run_bundle_write(int file, const struct run_bundle *bundle,
+                                    const struct run_bundle_sources *sources, struct arena *arena,
+                                    struct run_bundle_contents *contents, struct err *err);
 
 /* Verifies a bundle, unpacks it into a temporary directory that lasts as long as the process, and
  * gives its images to the store. The file is untrusted. */
-bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *bundle,
-                     struct err *err);
+[[nodiscard]] bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *bundle,
+                                   struct err *err);
 
 /* The first bytes of a bundle, and of one that the user has decompressed. */
 #define RUN_BUNDLE_GZIP_MAGIC "\x1f\x8b"

@@ -17,9 +17,10 @@ struct store_request {
 
 bool store_is_path(const char *text);
 /* May run `docker` and `podman`. NULL: it has failed. */
-const struct pack *store_image(const struct store_request *request, struct err *err);
+[[nodiscard]] const struct pack *store_image(const struct store_request *request, struct err *err);
 /* The pack of a host file or directory (host_files.h). It is not cached. NULL: it has failed. */
-const struct pack *store_host_files(const char *path, bool keeps_permissions, struct err *err);
+[[nodiscard]] const struct pack *store_host_files(const char *path, bool keeps_permissions,
+                                                  struct err *err);
 /* The results of earlier calls with the same request or path, or NULL. */
 const struct pack *store_opened_image(const struct store_request *request);
 const struct pack *store_opened_host_files(const char *path, bool keeps_permissions);
@@ -33,6 +34,6 @@ struct store_answer {
 /* Iterates over the requests that have given a pack with this digest. `at` starts at 0. */
 bool store_next_request(const char *digest, uint32_t *at, struct store_answer *answer);
 /* Answers later requests with this key by the pack in `file`, which the store then owns. */
-bool store_add_answer(uint64_t key, int file, struct err *err);
+[[nodiscard]] bool store_add_answer(uint64_t key, int file, struct err *err);
 
 #endif

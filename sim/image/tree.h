@@ -32,12 +32,12 @@ void tree_init(struct tree *tree, int file);
 void tree_release(struct tree *tree);
 
 /* Fails if a limit is exceeded, or would be by a content of this size. Call it before each file. */
-bool tree_check_limits(const struct tree *tree, uint64_t size, struct err *err);
+[[nodiscard]] bool tree_check_limits(const struct tree *tree, uint64_t size, struct err *err);
 /* Creates an inode without a name. `target` is that of a symbolic link, else NULL. Its mode, owner
  * and time are taken from `attributes`. */
 uint32_t tree_create(struct tree *tree, const struct pack_inode *attributes, const char *target);
 /* Appends to the newest inode, which is a regular file. */
-bool tree_append(struct tree *tree, const void *data, size_t size, struct err *err);
+[[nodiscard]] bool tree_append(struct tree *tree, const void *data, size_t size, struct err *err);
 /* The pointer is valid until the next tree_create. */
 struct pack_inode *tree_inode(const struct tree *tree, uint32_t inode);
 const char *tree_target(const struct tree *tree, uint32_t inode);
@@ -53,6 +53,6 @@ void tree_white_out(struct tree *tree, uint32_t directory, const char *name);
 /* Appends a string to a field of the configuration. Complete one field before the next. */
 void tree_add_to_field(struct tree *tree, enum pack_field field, const char *text);
 /* Writes the index and the header. `root` is a directory or a regular file. */
-bool tree_finish(struct tree *tree, uint32_t root, struct err *err);
+[[nodiscard]] bool tree_finish(struct tree *tree, uint32_t root, struct err *err);
 
 #endif

@@ -16,7 +16,7 @@
 /* Applies the rules of the index-th file system to the disk. */
 void filesystem_apply(uint32_t index, struct spec_disk *disk);
 /* `squall explain filesystem` (name NULL: all of them) and `filesystem.NAME`. */
-bool filesystem_explain(const char *name, FILE *out, struct err *err);
+[[nodiscard]] bool filesystem_explain(const char *name, FILE *out, struct err *err);
 /* Prints the section of the reference, as Markdown. */
 void filesystem_page(FILE *out);
 

@@ -9,8 +9,8 @@
  *   HTTP 5xx     what another node, or the same one a little later, may answer better, and errors
  *                of the server's disk
  *
- * In version 1 of the language all presets but gRPC's retried the same failures, and none of them
- * said how long its client waits. */
+ * With `presets: 1` all presets but gRPC's retry the same failures, and none of them
+ * says how long its client waits. */
 #include "sim/input/preset.h"
 
 #include "sim/base/base.h"

@@ -17,7 +17,7 @@ struct preset {
     const char *rule;   /* a sentence: what is sent again, what stops it, and who says so */
     const char *source; /* what it is, and whose numbers these are */
     const char *keys;   /* of a client, as YAML: time-outs, a whole `retry`, blocks that it needs */
-    const char *first;  /* the same in version 1 of the language; NULL: nothing was different */
+    const char *first;  /* the same with `presets: 1`; NULL: nothing differs */
     uint32_t attempts_max; /* a larger maxAttempts counts as this; 0: as it is */
 };
 

@@ -117,7 +117,7 @@ static const struct yaml_node *complete_scalar(const struct completion *completi
     char plain[UNITS_BYTES];
     if (!schema_read_scalar(key, node->text, &number, plain, &err)) {
         const struct schema_key own = with_example(completion, key);
-        schema_read_scalar(&own, node->text, &number, plain, &err);
+        (void)schema_read_scalar(&own, node->text, &number, plain, &err);
         if (!diag_has(completion->diag, node->place)) { /* a comma that ends it was reported */
             diag_error(completion->diag, node->place, node->width,
                        err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s: %s", key->name, err.text);

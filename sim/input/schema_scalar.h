@@ -12,8 +12,8 @@
 enum units_family schema_family_of(enum schema_type type);
 /* Like schema_read. `plain`, which may be NULL, has room for UNITS_BYTES. It receives the plain
  * spelling, or "" if the text already has that spelling. */
-bool schema_read_scalar(const struct schema_key *key, const char *text, int64_t *number,
-                        char *plain, struct err *err);
+[[nodiscard]] bool schema_read_scalar(const struct schema_key *key, const char *text,
+                                      int64_t *number, char *plain, struct err *err);
 
 /* The JSON Schema of a type that has no parameters. */
 const char *schema_json_type(enum schema_type type);

@@ -46,12 +46,12 @@ static const char texts_sql[] =
     /* A server's words stand between the first and the last backquote. rtrim removes all other
      * characters from the end. */
     ADD_NOTES("SELECT run_id, ord, '" NOTE_REPLY_WORD "' AS kind, node, subject, "
-              "substr(text, open+1, close-open-1) AS text FROM (SELECT *, instr(text, '`') AS open, "
-              "length(rtrim(text, replace(text, '`', ''))) AS close FROM note WHERE run_id IN "
-              OLD_RUNS " AND kind='server-error') WHERE close>open")
-    ADD_NOTES("SELECT run_id, ord, '" NOTE_FIELD_WORD "' AS kind, node, subject||' form' AS subject, "
-              "cause_of(text) AS text FROM note c WHERE run_id IN " OLD_RUNS " AND c.text<>'' AND "
-              "c.kind IN ('" NOTE_CAUSE_WORD "', '" NOTE_STORM_WORD "')")
+              "substr(text, open+1, close-open-1) AS text FROM (SELECT *, instr(text, '`') AS "
+              "open, length(rtrim(text, replace(text, '`', ''))) AS close FROM note WHERE "
+              "run_id IN " OLD_RUNS " AND kind='server-error') WHERE close>open")
+    ADD_NOTES("SELECT run_id, ord, '" NOTE_FIELD_WORD "' AS kind, node, subject||' form' AS "
+              "subject, cause_of(text) AS text FROM note c WHERE run_id IN " OLD_RUNS " AND "
+              "c.text<>'' AND c.kind IN ('" NOTE_CAUSE_WORD "', '" NOTE_STORM_WORD "')")
     "UPDATE violation SET detail=json_set(ifnull(detail, '{}'), '$.signature', "
     "signature_of(invariant, message)) WHERE run_id IN " OLD_RUNS " AND "
     "json_extract(detail, '$.signature') IS NULL";

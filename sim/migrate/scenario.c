@@ -41,11 +41,11 @@ const struct yaml_node *migrate_parse(const char *yaml, struct arena *arena)
     return tree;
 }
 
-/* Two keys of a fault exist only beside another setting. */
+/* Two keys of a fault exist only with another setting. */
 static bool takes_key(const struct yaml_node *mapping, const char *key)
 {
     static const char *const directed[] = {"delay", "loss", "duplicate", "bandwidth"};
-    if (strcmp(key, "everyFrom") == 0) { /* and not beside a distribution */
+    if (strcmp(key, "everyFrom") == 0) { /* and not with a distribution */
         return *convert_text(mapping, "every") != '\0' ||
                convert_at(mapping, "every.value") != nullptr;
     }

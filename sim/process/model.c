@@ -156,10 +156,9 @@ static void end(struct sq_env *env)
     launch_stop(process_of(env));
 }
 
-static void deliver(struct sq_env *env, sq_node from, const void *data, size_t size)
+static void deliver(struct sq_env *env, sq_node, const void *data, size_t size)
 {
     struct process *process = process_of(env);
-    (void)from;
     if (process->protocol->deliver != NULL) {
         process->protocol->deliver(process, data, size);
     }
@@ -167,9 +166,8 @@ static void deliver(struct sq_env *env, sq_node from, const void *data, size_t s
 }
 
 /* With this callback, a protocol's next message to the peer opens a new connection. */
-static void broken(struct sq_env *env, sq_node peer, enum sq_status how)
+static void broken(struct sq_env *, sq_node, enum sq_status)
 {
-    (void)env, (void)peer, (void)how;
 }
 
 static void request(struct sq_env *env, const struct sq_request *request)
@@ -210,9 +208,8 @@ static void timer(struct sq_env *env, uint64_t tag)
     }
 }
 
-static void on_signal(struct sq_env *env, const char *name, int64_t value)
+static void on_signal(struct sq_env *env, const char *, int64_t value)
 {
-    (void)name;
     protocol_signal(process_of(env), value);
     run_until_idle(process_of(env));
 }

@@ -12,9 +12,8 @@
 
 #include <stdlib.h>
 
-static void take_signal(struct sq_env *env, const char *name, int64_t value)
+static void take_signal(struct sq_env *, const char *, int64_t)
 {
-    (void)env, (void)name, (void)value;
     abort();
 }
 
@@ -28,39 +27,33 @@ const struct sq_model model_process = {
     .signal = take_signal,
 };
 
-void exchange_open(struct sq_env *env, void *argument)
+void exchange_open(struct sq_env *, void *)
 {
-    (void)env, (void)argument;
     abort();
 }
 
-void exchange_close(struct sq_env *env, void *argument)
+void exchange_close(struct sq_env *, void *)
 {
-    (void)env, (void)argument;
     abort();
 }
 
-const char *models_check_program(const struct spec_program *options)
+const char *models_check_program(const struct spec_program *)
 {
-    (void)options;
     abort();
 }
 
-const char *models_check_volumes(const struct spec_program *one, const struct spec_program *other)
+const char *models_check_volumes(const struct spec_program *, const struct spec_program *)
 {
-    (void)one, (void)other;
     abort();
 }
 
-const char *models_refuse_program(const struct spec_program *options)
+const char *models_refuse_program(const struct spec_program *)
 {
-    (void)options;
     abort();
 }
 
-uint64_t models_hash_program(const struct spec_program *options)
+uint64_t models_hash_program(const struct spec_program *)
 {
-    (void)options;
     abort();
 }
 
@@ -71,9 +64,8 @@ void models_list_programs(const struct spec_program *options,
     (void)options, (void)on_program, (void)context;
 }
 
-bool models_load_images(const struct spec_program *options, struct err *err)
+bool models_load_images(const struct spec_program *, struct err *)
 {
-    (void)options, (void)err;
     return true;
 }
 
@@ -91,60 +83,49 @@ static bool refuse_bundle(struct err *err)
                      "this build of squall omits real programs, and with them bundles");
 }
 
-bool run_bundle_write(int file, const struct run_bundle *bundle,
-                      const struct run_bundle_sources *sources, struct arena *arena,
-                      struct run_bundle_contents *contents, struct err *err)
+bool run_bundle_write(int, const struct run_bundle *, const struct run_bundle_sources *,
+                      struct arena *, struct run_bundle_contents *, struct err *err)
 {
-    (void)file, (void)bundle, (void)sources, (void)arena, (void)contents;
     return refuse_bundle(err);
 }
 
-bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *bundle,
-                     struct err *err)
+bool run_bundle_read(const char *, struct arena *, struct run_bundle *, struct err *err)
 {
-    (void)path, (void)arena, (void)bundle;
     return refuse_bundle(err);
 }
 
-void models_print_system_calls(FILE *out)
+void models_print_system_calls(FILE *)
 {
-    (void)out;
     abort();
 }
 
-bool models_meter_begin(struct sq_env *env)
+bool models_meter_begin(struct sq_env *)
 {
-    (void)env;
     abort();
 }
 
-void models_meter_release(struct sq_env *env, void *count)
+void models_meter_release(struct sq_env *, void *)
 {
-    (void)env, (void)count;
     abort();
 }
 
-const struct meter_totals *models_meter_read(const struct sq_env *env)
+const struct meter_totals *models_meter_read(const struct sq_env *)
 {
-    (void)env;
     abort();
 }
 
-bool coverage_begin(const char *directory, struct err *err)
+bool coverage_begin(const char *, struct err *)
 {
-    (void)directory, (void)err;
     abort();
 }
 
-bool coverage_end(struct text *summary, struct err *err)
+bool coverage_end(struct text *, struct err *)
 {
-    (void)summary, (void)err;
     abort();
 }
 
-void debugger_begin_survey(struct world *world, const char *process)
+void debugger_begin_survey(struct world *, const char *)
 {
-    (void)world, (void)process;
     abort();
 }
 
@@ -153,15 +134,13 @@ void debugger_end_survey(void)
     abort();
 }
 
-bool debugger_find_crash(const struct debugger_failure *failure)
+bool debugger_find_crash(const struct debugger_failure *)
 {
-    (void)failure;
     abort();
 }
 
-void debugger_begin(struct world *world, const struct debugger_order *order)
+void debugger_begin(struct world *, const struct debugger_order *)
 {
-    (void)world, (void)order;
     abort();
 }
 
@@ -170,9 +149,8 @@ void debugger_stop(void)
     abort();
 }
 
-bool debugger_end(struct err *err)
+bool debugger_end(struct err *)
 {
-    (void)err;
     abort();
 }
 
@@ -197,50 +175,42 @@ struct snapshot *snapshot_new(void)
     abort();
 }
 
-bool snapshot_free(struct snapshot *snapshot)
+bool snapshot_free(struct snapshot *)
 {
-    (void)snapshot;
     abort();
 }
 
-enum snapshot_obstacle snapshot_add_node(struct snapshot *snapshot, struct sq_env *env)
+enum snapshot_obstacle snapshot_add_node(struct snapshot *, struct sq_env *)
 {
-    (void)snapshot, (void)env;
     abort();
 }
 
-bool snapshot_save(struct snapshot *snapshot)
+bool snapshot_save(struct snapshot *)
 {
-    (void)snapshot;
     abort();
 }
 
-bool snapshot_copy(struct snapshot *snapshot)
+bool snapshot_copy(struct snapshot *)
 {
-    (void)snapshot;
     abort();
 }
 
-void snapshot_adopt(const struct snapshot *snapshot)
+void snapshot_adopt(const struct snapshot *)
 {
-    (void)snapshot;
     abort();
 }
 
-int snapshot_socket(const struct snapshot *snapshot)
+int snapshot_socket(const struct snapshot *)
 {
-    (void)snapshot;
     abort();
 }
 
-void snapshot_serve(const struct snapshot *snapshot)
+void snapshot_serve(const struct snapshot *)
 {
-    (void)snapshot;
     abort();
 }
 
-bool snapshot_restore(struct snapshot *snapshot)
+bool snapshot_restore(struct snapshot *)
 {
-    (void)snapshot;
     abort();
 }

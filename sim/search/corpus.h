@@ -40,16 +40,17 @@ struct corpus {
 
 /* Parses `text`, the content of the file `path`. Fails if a line begins with a scenario name but is
  * not a valid seed line. There is then nothing to close. */
-bool corpus_parse(struct corpus *corpus, const char *path, const char *text, struct err *err);
+[[nodiscard]] bool corpus_parse(struct corpus *corpus, const char *path, const char *text,
+                                struct err *err);
 /* Reads the file in a scenario's directory, or in the directory `beside` itself. A missing file
  * gives an empty corpus. */
-bool corpus_open(struct corpus *corpus, const char *beside, struct err *err);
+[[nodiscard]] bool corpus_open(struct corpus *corpus, const char *beside, struct err *err);
 /* The same with an exclusive lock for writing. Other writers wait until it is closed. */
-bool corpus_open_alone(struct corpus *corpus, const char *beside, struct err *err);
+[[nodiscard]] bool corpus_open_alone(struct corpus *corpus, const char *beside, struct err *err);
 void corpus_close(struct corpus *corpus);
 void corpus_print(const struct corpus *corpus, struct text *text);
 /* Replaces the file with the changed corpus. */
-bool corpus_write(const struct corpus *corpus, struct err *err);
+[[nodiscard]] bool corpus_write(const struct corpus *corpus, struct err *err);
 
 /* Inserts the line in order of scenario, cell, check and seed, without moving other lines. Returns
  * false if it is already present. */
@@ -70,12 +71,12 @@ bool corpus_is_about(const struct corpus_seed *seed, const char *file);
 /* Puts the corpus seeds of the plan's scenario first, each once, and sets `count` to their number.
  * `is_part`: the user may have excluded cells, whose seeds are then skipped. Fails if the scenario
  * no longer has a line's cell or check, because that regression cannot be shown to pass. */
-bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan, uint32_t *count,
-                  struct err *err);
+[[nodiscard]] bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan,
+                                uint32_t *count, struct err *err);
 /* Opens the corpus next to the plan's scenario and calls corpus_begin. Warns about lines whose
  * scenario file does not exist. */
-bool corpus_apply(struct plan *plan, bool is_part, uint32_t *count, struct err *err);
+[[nodiscard]] bool corpus_apply(struct plan *plan, bool is_part, uint32_t *count, struct err *err);
 /* Puts one seed first in the same way. */
-bool corpus_put_first(struct plan *plan, uint64_t seed, struct err *err);
+[[nodiscard]] bool corpus_put_first(struct plan *plan, uint64_t seed, struct err *err);
 
 #endif

@@ -32,12 +32,10 @@ struct pinpoint {
     bool *breaks;
 };
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
-                      const void *subject)
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
+                      const void *)
 {
     struct vec *times = &((struct instants *)sink)->times;
-    (void)number;
-    (void)subject;
     if (times->count == 0 || *(const int64_t *)vec_at(times, times->count - 1) != record->time_ns) {
         vec_append(times, &record->time_ns);
     }
@@ -69,10 +67,9 @@ struct listener {
     struct trace_sink *sink;
 };
 
-static void stop_listening(void *context, struct run_result *result)
+static void stop_listening(void *context, struct run_result *)
 {
     const struct listener *listener = context;
-    (void)result;
     trace_sink_remove(&listener->world->trace, listener->sink);
 }
 

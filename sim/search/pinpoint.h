@@ -37,8 +37,8 @@ struct pinpoint_found {
 };
 
 /* Returns false on a host error. Release `found` in either case. */
-bool pinpoint_run(const struct pinpoint_options *options, struct pinpoint_found *found,
-                  struct err *err);
+[[nodiscard]] bool pinpoint_run(const struct pinpoint_options *options,
+                                struct pinpoint_found *found, struct err *err);
 /* True if every continuation fails from the beginning. There is then only one point. */
 bool pinpoint_is_inevitable(const struct pinpoint_found *found,
                             const struct pinpoint_options *options);

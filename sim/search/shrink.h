@@ -49,8 +49,8 @@ struct shrink_found {
 /* The run follows this process's recording of CPU time, which is then lost.
  * Returns false on a host error, or if the scenario cannot be written in the newest format; `diag`
  * or `err` has the reason. Release `found` in either case. */
-bool shrink_run(const struct shrink_options *options, struct shrink_found *found, struct diag *diag,
-                struct err *err);
+[[nodiscard]] bool shrink_run(const struct shrink_options *options, struct shrink_found *found,
+                              struct diag *diag, struct err *err);
 void shrink_found_release(struct shrink_found *found);
 
 #endif

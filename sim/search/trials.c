@@ -230,11 +230,10 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
 }
 
-static bool find_recording(const struct pool_options *pool, const struct order *order,
-                           struct vec *bytes, struct err *err)
+static bool find_recording(const struct pool_options *pool, const struct order *, struct vec *bytes,
+                           struct err *)
 {
     const struct vec *recording = ((const struct batch *)pool->context)->question->recording;
-    (void)order, (void)err;
     if (recording != NULL) {
         vec_append_all(bytes, recording->items, recording->count);
     }

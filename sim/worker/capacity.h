@@ -13,8 +13,8 @@
 struct run_spec capacity_closed_loop(const struct run_spec *spec, uint32_t index,
                                      struct arena *arena);
 /* The models must be prepared. False: there is no finite capacity, and `err` says why. */
-bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1000s,
-                      struct err *err);
+[[nodiscard]] bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1000s,
+                                    struct err *err);
 /* Sets the capacity and the rate of each load that is given as a utilization. False: an error was
  * added to `diag`. */
 bool capacity_resolve(struct plan *plan, struct diag *diag);

@@ -82,10 +82,9 @@ bool catalog_check_built(const char *name, struct err *err)
                      absent->reason);
 }
 
-static const struct sq_model *find_model(void *context, const char *name, const char *base,
+static const struct sq_model *find_model(void *, const char *name, const char *base,
                                          struct err *err)
 {
-    (void)context;
     if (spec_is_plugin(name)) {
         return load_plugin(name, base, err);
     }
@@ -265,11 +264,8 @@ const struct catalog *catalog_get(void)
     return &catalog;
 }
 
-static void take_signal(struct sq_env *env, const char *name, int64_t value)
+static void take_signal(struct sq_env *, const char *, int64_t)
 {
-    (void)env;
-    (void)name;
-    (void)value;
 }
 
 static const struct sq_model absent = {
@@ -293,11 +289,9 @@ static const struct sq_model *find_or_absent(void *context, const char *name, co
 }
 
 /* Stored runs need no checker. */
-static bool find_no_checker(struct spec_checker *checker, const char *path, const char *base,
-                            struct err *err)
+static bool find_no_checker(struct spec_checker *checker, const char *, const char *, struct err *)
 {
     static const struct sq_checker nobody;
-    (void)path, (void)base, (void)err;
     checker->table = &nobody;
     return true;
 }

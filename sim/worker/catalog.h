@@ -12,7 +12,7 @@ const struct catalog *catalog_get(void);
  * this build lacks are accepted. */
 const struct catalog *catalog_for_judging(void);
 /* False, with the reason and the remedy, if this build omits the built-in model `name`. */
-bool catalog_check_built(const char *name, struct err *err);
+[[nodiscard]] bool catalog_check_built(const char *name, struct err *err);
 
 /* From now on plugins are refused before they are opened, because opening one runs its code. */
 void catalog_refuse_plugins(void);

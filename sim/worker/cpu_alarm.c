@@ -15,9 +15,8 @@
 static struct world *watched;
 static volatile sig_atomic_t has_expired;
 
-static void on_alarm(int number, siginfo_t *info, void *context)
+static void on_alarm(int number, siginfo_t *info, void *)
 {
-    (void)context;
     if (has_expired || info->si_code == SI_USER) {
         (void)node_step_aside(); /* the calls below must reach the host */
         (void)signal(number, SIG_DFL);

@@ -42,9 +42,8 @@ struct call {
 __attribute__((visibility("default"), noinline)) void
 function_coverage_enter(void *function, void *caller) __asm__("__cyg_profile_func_enter");
 
-void function_coverage_enter(void *function, void *caller)
+void function_coverage_enter(void *function, void *)
 {
-    (void)caller;
     if (state.is_ready && map_find(&state.entered, (uintptr_t)function) == NULL) {
         map_put(&state.entered, (uintptr_t)function, 1);
         vec_append(&state.calls, &(struct call){function, __builtin_return_address(0)});

@@ -82,6 +82,15 @@ def check_program_options(name: str, text: str) -> list[str]:
             for number, line in enumerate(text.split('\n'), 1) if (found := re.search(pattern, line))]
 
 
+def check_failures(texts: dict[str, str]) -> list[str]:
+    """A caller must not overlook that a function has failed. The functions that set an error always return false."""
+    exempt = lint.read(lint.EXEMPT).decode().split()
+    unmarked = re.compile(r'^bool (?!err_|store_fail)(\w+)\([^;{]*struct err \*\w*\);', re.M)
+    return [f'{name}: {function} can fail, so it needs [[nodiscard]]'
+            for name, text in texts.items() if name.endswith('.h') and name not in exempt
+            for function in unmarked.findall(text)]
+
+
 def check_sizes(name, text):
     length = text.count('\n')
     if length > FILE_LENGTH:
@@ -176,7 +185,7 @@ def main():
         [found for name in names for found in layers.check_reserved(name, texts[name])] +
         [found for name in names for found in layers.check_death_names(name, texts[name])] +
         [found for name in names for found in layers.check_age(name, texts[name])] +
-        [found for name in names for found in check_program_options(name, texts[name])],
+        [found for name in names for found in check_program_options(name, texts[name])] + check_failures(texts),
         'layer-checker': lambda: list(layers.check_checker()),
         'cycles': lambda: list(layers.check_cycles(build, names)),
         'runs': lambda: list(layers.check_runs(build, names)),

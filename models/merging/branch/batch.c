@@ -18,12 +18,11 @@ struct answer {
 /* Computes the path of a key's value: "7", "xx/4/2" or "xxxx/1/0/2/4". One level per digit keeps
  * each tree small, so a commit writes a few hundred bytes per level even with thousands of keys.
  * The same keys always give the same tree, and users can find a key. */
-static void locate(const struct sq_env *env, uint64_t key, struct cell_path *path)
+static void locate(const struct sq_env *, uint64_t key, struct cell_path *path)
 {
     char digits[CELL_NAME_SIZE];
     uint32_t count = (uint32_t)snprintf(digits, sizeof(digits), "%llu", (unsigned long long)key);
     uint32_t first = count > 1 ? 1 : 0;
-    (void)env;
     memset(path->names[0], 'x', count);
     path->names[0][count] = '\0';
     for (uint32_t i = 0; i < count; i++) {

@@ -43,13 +43,9 @@ struct note {
     bool is_stale;
 };
 
-void values_on_change(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *entry,
-                      bool is_added)
+void values_on_change(struct sq_env *, struct gossip_key *key, const struct gossip_entry *, bool)
 {
     struct note *note = key->note;
-    (void)env;
-    (void)entry;
-    (void)is_added;
     if (note != NULL) {
         note->is_stale = true;
     }

@@ -216,14 +216,12 @@ void results_tick(struct results *results)
 
 /* -------------------------------------------------------------------------------------- telling */
 
-static void on_reply(struct sq_env *env, void *argument, enum sq_status status, const void *data,
-                     size_t size)
+static void on_reply(struct sq_env *env, void *argument, enum sq_status status, const void *,
+                     size_t)
 {
     struct result *result = argument;
     struct results *results = result->results;
     const uint64_t told = result->told;
-    (void)data;
-    (void)size;
     result->told = 0;
     results->under_way--;
     if (status != SQ_OK) {

@@ -238,15 +238,13 @@ static uint64_t look_up(const struct node *node, uint64_t who)
 
 /* ------------------------------------------------------------------------------------- replicas */
 
-static void show_entry(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *entry)
+static void show_entry(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *)
 {
-    (void)entry;
     count_shown(env, key, true);
 }
 
-static void hide_entry(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *entry)
+static void hide_entry(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *)
 {
-    (void)entry;
     count_shown(env, key, false);
 }
 
@@ -472,10 +470,9 @@ static void on_request(struct sq_env *env, const struct sq_request *request)
                      is_good ? sizeof(reply) : 0);
 }
 
-static void on_signal(struct sq_env *env, const char *name, int64_t value)
+static void on_signal(struct sq_env *env, const char *name, int64_t)
 {
     const struct merge_bytes nothing = {0};
-    (void)value;
     if (strcmp(name, "stop") == 0) {
         broadcast(env->state, FAREWELL, nothing, nothing);
         env->fiber->exit(env);

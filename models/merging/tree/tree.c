@@ -136,10 +136,9 @@ static void start_timer(struct sq_env *env)
     env->clock->start(env, tree_option(env, TREE_INTERVAL) / (is_unheard ? 10 : 1), 0);
 }
 
-static void on_timer(struct sq_env *env, uint64_t tag)
+static void on_timer(struct sq_env *env, uint64_t)
 {
     struct node *node = env->state;
-    (void)tag;
     if (node->store == NULL) {
         watcher_ask(env, &node->watcher);
     } else {

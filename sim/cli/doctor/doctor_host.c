@@ -59,9 +59,8 @@ static bool copy_file(const char *from, const char *to, mode_t mode)
     return sent == 0;
 }
 
-const char *doctor_change_nothing(struct doctor_host *host)
+const char *doctor_change_nothing(struct doctor_host *)
 {
-    (void)host;
     return NULL;
 }
 
@@ -84,17 +83,15 @@ void doctor_keep_core(void)
     }
 }
 
-const char *doctor_change_core(struct doctor_host *host)
+const char *doctor_change_core(struct doctor_host *)
 {
-    (void)host;
     return sched_setaffinity(0, sizeof(other_cores), &other_cores) == 0
                ? NULL
                : "squall can use only one core";
 }
 
-const char *doctor_change_filter(struct doctor_host *host)
+const char *doctor_change_filter(struct doctor_host *)
 {
-    (void)host;
     return container_filter_install() ? NULL : with_errno("cannot install a seccomp filter");
 }
 

@@ -45,11 +45,10 @@ static bool next_order(void *context, struct order *order)
 }
 
 static bool find_recording(const struct pool_options *pool, const struct order *order,
-                           struct vec *bytes, struct err *err)
+                           struct vec *bytes, struct err *)
 {
     const struct vec *recording =
         &((const struct batch *)pool->context)->recordings[order->seed_index];
-    (void)err;
     vec_append_all(bytes, recording->items, recording->count);
     return true;
 }
@@ -90,9 +89,8 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
 }
 
-static bool is_cancelled(void *context)
+static bool is_cancelled(void *)
 {
-    (void)context;
     return false;
 }
 

@@ -191,9 +191,8 @@ static void offer_templates(void)
     }
 }
 
-static bool offer_row(void *context, const struct results_row *row)
+static bool offer_row(void *, const struct results_row *row)
 {
-    (void)context;
     offer(row->values[0].text, row->values[1].text);
     return true;
 }
@@ -303,9 +302,8 @@ static void offer_arguments(const struct argp *argp)
 }
 
 /* argp calls this hook for --version, with the tables of the command that is being completed. */
-static void offer_from(FILE *stream, struct argp_state *state)
+static void offer_from(FILE *, struct argp_state *state)
 {
-    (void)stream;
     const struct argp *argp = state->root_argp;
     char option[80];
     const char *equals = strchr(asked.typed, '=');
@@ -357,10 +355,9 @@ struct arguments {
     uint32_t count;
 };
 
-static error_t parse(int key, char *argument, struct argp_state *state)
+static error_t parse(int key, char *, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
-    (void)argument;
     switch (key) {
     case ARGP_KEY_ARGS:
         arguments->words = state->argv + state->next;

@@ -57,13 +57,12 @@ bool doubts_explain(const char *word)
     return true;
 }
 
-bool doubts_print_page(struct err *err)
+bool doubts_print_page(struct err *)
 {
     static const char *const descriptions[] = {
 #define FAMILY(family, title, description) description,
 #include "sim/spec/doubt.def"
     };
-    (void)err;
     printf("A doubt gives [UNKNOWN](../results.md#why-is-the-verdict-unknown) or a warning, unless "
            "the scenario "
            "[accepts](../results.md#accepting-a-cause) it. A [replay](../results.md#replays) "

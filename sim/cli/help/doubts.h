@@ -9,6 +9,6 @@
 /* False, with no output, if no kind has this word. */
 bool doubts_explain(const char *word);
 /* Prints the body of docs/reference/doubts.md. */
-bool doubts_print_page(struct err *err);
+[[nodiscard]] bool doubts_print_page(struct err *err);
 
 #endif

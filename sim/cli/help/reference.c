@@ -87,9 +87,8 @@ static void print_table_head(const char *columns)
 
 /* ------------------------------------------------------------------------------- scenario keys */
 
-static bool print_keys(struct err *err)
+static bool print_keys(struct err *)
 {
-    (void)err;
     schema_page(stdout);
     return true;
 }
@@ -256,11 +255,10 @@ static void print_kernel_costs(void)
     }
 }
 
-static bool print_models(struct err *err)
+static bool print_models(struct err *)
 {
     struct index index;
     const struct index_entry *entry = NULL;
-    (void)err;
     printf("A model is the code that a node runs. Select it with `system.model` and configure it "
            "with `system.options`. Faults can select nodes by role and send them signals. A signal "
            "is not a Unix signal, but a command that the model defines, with an integer argument "
@@ -379,10 +377,9 @@ static void print_server_errors(void)
 #undef SERVER_ERROR
 }
 
-static bool print_checks(struct err *err)
+static bool print_checks(struct err *)
 {
     struct index index;
-    (void)err;
     index_init(&index);
     printf("This page lists the names that a scenario can use. The retry presets are in "
            "[scenario.md](scenario.md#retry-presets). `squall explain WORD` searches all of "
@@ -500,9 +497,8 @@ static bool print_system_calls(struct err *err)
     return true;
 }
 
-static bool print_errors(struct err *err)
+static bool print_errors(struct err *)
 {
-    (void)err;
     static const struct {
         const char *id; /* NULL: `text` is a heading */
         const char *text;
@@ -534,23 +530,20 @@ static bool print_errors(struct err *err)
     return true;
 }
 
-static bool print_compose_keys(struct err *err)
+static bool print_compose_keys(struct err *)
 {
-    (void)err;
     compose_keys_page(stdout);
     return true;
 }
 
-static bool print_kubernetes_keys(struct err *err)
+static bool print_kubernetes_keys(struct err *)
 {
-    (void)err;
     kubernetes_keys_page(stdout);
     return true;
 }
 
-static bool print_kernel_settings(struct err *err)
+static bool print_kernel_settings(struct err *)
 {
-    (void)err;
     kernel_settings_page(stdout);
     return true;
 }

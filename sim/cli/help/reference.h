@@ -17,7 +17,7 @@ struct reference_page {
 /* NULL past the last page. */
 const struct reference_page *reference_page_at(uint32_t index);
 /* Prints the page with this name. */
-bool reference_print(const char *name, struct err *err);
+[[nodiscard]] bool reference_print(const char *name, struct err *err);
 
 /* Prints plain text as Markdown, on one line. Text in backticks stays code. */
 void reference_text(const char *text);
@@ -26,6 +26,6 @@ void reference_cell(const char *text);
 void reference_code_cell(const char *code);
 
 /* The page "commands". */
-bool reference_commands(struct err *err);
+[[nodiscard]] bool reference_commands(struct err *err);
 
 #endif

@@ -92,9 +92,8 @@ static void print_options(const struct tables *tables)
     }
 }
 
-static void on_version(FILE *stream, struct argp_state *state)
+static void on_version(FILE *, struct argp_state *state)
 {
-    (void)stream;
     /* The other children of the root are argp's own: --help and --version. */
     const struct argp *argp = state->root_argp->children[0].argp;
     struct tables tables = {{argp}, 1};

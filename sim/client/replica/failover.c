@@ -83,13 +83,12 @@ static void try_again(struct failover *failover)
     replicas_schedule(world, max_i64(pause_ns, PAUSE_NS_MIN), try_write, failover);
 }
 
-static void leave_down(void *context, struct sched_event *event)
+static void leave_down(void *context, struct sched_event *)
 {
     struct failover *failover = context;
     const struct failover_plan *plan = &failover->plan;
     struct world *world = plan->store->world;
     struct failover_report *report = &plan->store->report.failover;
-    (void)event;
     ASSERT(report->kill_count < FAILOVER_KILLS_MAX);
     report->killed[report->kill_count++] = plan->leader;
     services_peer(&world->nodes[plan->leader])->is_left_down = true;
@@ -114,10 +113,9 @@ static void kill_leader(void *context, struct sched_event *event)
 }
 
 /* Settings may excuse the second failover, but never the first. */
-static void ask_settings(void *context, struct sched_event *event)
+static void ask_settings(void *context, struct sched_event *)
 {
     struct failover *failover = context;
-    (void)event;
     replica_settings_ask(failover->plan.store, failover->plan.load, kill_leader, failover);
 }
 
@@ -154,11 +152,10 @@ static void await_successor(struct failover *failover, bool is_written)
     }
 }
 
-static void on_write(void *context, uint64_t word, const struct stub_result *result)
+static void on_write(void *context, uint64_t, const struct stub_result *result)
 {
     struct failover *failover = context;
     struct replica_store *store = failover->plan.store;
-    (void)word;
     store->report.failover.failure = replicas_failure_of(result);
     if (failover->has_killed) {
         await_successor(failover, result->status == SQ_OK);
@@ -196,7 +193,7 @@ static sq_node choose_member(struct failover *failover)
                              failover->attempts++ % node_set_count(&plan->followers));
 }
 
-static void try_write(void *context, struct sched_event *event)
+static void try_write(void *context, struct sched_event *)
 {
     struct failover *failover = context;
     const struct failover_plan *plan = &failover->plan;
@@ -205,7 +202,6 @@ static void try_write(void *context, struct sched_event *event)
     struct replica_call call = {.kind = SPEC_READER_FAILOVER,
                                 .member = choose_member(failover),
                                 .options = {.on_done = on_write, .context = failover}};
-    (void)event;
     for (uint32_t i = 0; i < DRAWS_MAX && !is_plain_write(&call.operation); i++) {
         workload_draw(workload, &failover->source, &call.operation);
     }

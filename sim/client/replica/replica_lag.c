@@ -177,11 +177,10 @@ static uint64_t value_of(const struct lag_search *search, const struct stub_resu
     return replica_keys_decode(&search->store, 0, result).value;
 }
 
-static void on_read(void *context, uint64_t word, const struct stub_result *result)
+static void on_read(void *context, uint64_t, const struct stub_result *result)
 {
     struct lag_search *search = context;
     const struct world *world = search->store.world;
-    (void)word;
     index_history(world, world->replicas->lag);
     const bool is_read = result->status == SQ_OK;
     const uint64_t value = is_read ? value_of(search, result) : 0;

@@ -123,11 +123,10 @@ static int64_t patience_ns(const struct rounds *rounds)
     return VERDICT_WITHIN_NS + longest_delay_ns(rounds->store);
 }
 
-static void begin_round(void *context, struct sched_event *event)
+static void begin_round(void *context, struct sched_event *)
 {
     struct rounds *rounds = context;
     struct replica_store *store = rounds->store;
-    (void)event;
     rounds->round_ns = world_now(store->world);
     rounds->is_whole = rounds->round_ns == rounds->began_ns ||
                        rounds->round_ns - rounds->advanced_ns >= patience_ns(rounds);
@@ -302,11 +301,9 @@ static void read_batch(struct rounds *rounds)
     }
 }
 
-static void on_refilled(void *context, uint64_t word, const struct stub_result *result)
+static void on_refilled(void *context, uint64_t, const struct stub_result *)
 {
     struct rounds *rounds = context;
-    (void)word;
-    (void)result;
     rounds->began_ns = rounds->advanced_ns = world_now(rounds->store->world);
     replicas_schedule(rounds->store->world, 0, begin_round, rounds);
 }

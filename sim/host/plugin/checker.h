@@ -8,6 +8,6 @@
 #include "squall_check.h"
 
 /* Loads a checker as plugin_load loads a model. */
-const struct sq_checker *checker_load(const char *path, struct err *err);
+[[nodiscard]] const struct sq_checker *checker_load(const char *path, struct err *err);
 
 #endif

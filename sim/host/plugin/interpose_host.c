@@ -117,9 +117,8 @@ time_t call_mktime(struct tm *date)
     return node_hosted() == NULL ? REAL(mktime)(date) : timegm(date);
 }
 
-unsigned int call_random_device(void *device)
+unsigned int call_random_device(void *)
 {
     unsigned int word = 0;
-    (void)device;
     return getrandom(&word, sizeof(word), 0) == sizeof(word) ? word : 0;
 }

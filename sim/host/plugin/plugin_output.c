@@ -62,17 +62,14 @@ __attribute__((format(printf, 1, 2))) static int own_printf(const char *format, 
 }
 
 /* The variant for -D_FORTIFY_SOURCE. */
-__attribute__((format(printf, 2, 0))) static int own_vprintf_checked(int flag, const char *format,
+__attribute__((format(printf, 2, 0))) static int own_vprintf_checked(int, const char *format,
                                                                      va_list arguments)
 {
-    (void)flag;
     return vfprintf(output, format, arguments);
 }
 
-__attribute__((format(printf, 2, 3))) static int own_printf_checked(int flag, const char *format,
-                                                                    ...)
+__attribute__((format(printf, 2, 3))) static int own_printf_checked(int, const char *format, ...)
 {
-    (void)flag;
     va_list arguments;
     va_start(arguments, format);
     const int length = vfprintf(output, format, arguments);
@@ -124,7 +121,7 @@ static ssize_t own_write(int descriptor, const void *data, size_t size)
 
 typedef void (*function)(void);
 
-static void redirect(void *context, const struct reference *reference)
+static void redirect(void *, const struct reference *reference)
 {
     static const struct {
         const char *name;
@@ -143,7 +140,6 @@ static void redirect(void *context, const struct reference *reference)
         {"putc", (function)own_fputc},
         {"write", (function)own_write},
     };
-    (void)context;
     if (reference->own != NULL) {
         return;
     }

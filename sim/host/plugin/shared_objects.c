@@ -24,11 +24,9 @@ static bool find_known(ElfW(Addr) address, uint32_t *index)
     return false;
 }
 
-static int remember(struct dl_phdr_info *info, size_t size, void *context)
+static int remember(struct dl_phdr_info *info, size_t, void *)
 {
     uint32_t index = 0;
-    (void)size;
-    (void)context;
     if (!find_known(info->dlpi_addr, &index)) {
         vec_append(&known, &info->dlpi_addr);
     }
@@ -50,12 +48,11 @@ struct visitor {
     void *context;
 };
 
-static int visit_object(struct dl_phdr_info *info, size_t size, void *context)
+static int visit_object(struct dl_phdr_info *info, size_t, void *context)
 {
     const struct visitor *visitor = context;
     uint32_t index = 0;
     const bool is_new = !find_known(info->dlpi_addr, &index);
-    (void)size;
     if (index >= squall_count && strstr(info->dlpi_name, "/libgcc_s.so") == NULL) {
         visitor->visit(
             visitor->context,

@@ -214,10 +214,9 @@ static void watch_machine(struct pod_slot *slot)
     }
 }
 
-static void sync_workload(void *context, struct sched_event *event)
+static void sync_workload(void *context, struct sched_event *)
 {
     struct workload_state *workload = context;
-    (void)event;
     workload->sync = 0;
     for (uint32_t i = 0; i < workload->slot_count; i++) {
         struct pod_slot *slot = &workload->slots[i];

@@ -398,10 +398,9 @@ static void sync_containers(struct pod *pod)
     update_readiness(pod);
 }
 
-static void sync_pod(void *context, struct sched_event *fired)
+static void sync_pod(void *context, struct sched_event *)
 {
     struct pod *pod = context;
-    (void)fired;
     pod->wake = 0;
     if (pod->has_lost_power) {
         kill_all(pod, SQ_LIFE_POWER);

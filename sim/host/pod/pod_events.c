@@ -17,9 +17,8 @@ void pod_events_on_sandbox(struct node *main, bool is_new)
     networks_on_sandbox(main, is_new && pod_generation(main) == 1);
 }
 
-void pod_events_on_start(struct node *container)
+void pod_events_on_start(struct node *)
 {
-    (void)container;
 }
 
 void pod_events_on_change(struct node *main)

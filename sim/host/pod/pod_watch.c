@@ -346,10 +346,9 @@ static bool may_settle(const struct world *world)
 }
 
 /* Virtual time stops at the last event, and idle programs cause none. */
-static void poll_pods(void *context, struct sched_event *fired)
+static void poll_pods(void *context, struct sched_event *)
 {
     struct world *world = context;
-    (void)fired;
     for (uint32_t i = 0; world->startup != NULL && i < world->pods->count; i++) {
         struct pod *pod = &world->pods->items[i];
         if (!is_settled(pod) && declines_readiness(pod) && !may_settle(world)) {

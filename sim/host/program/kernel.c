@@ -61,10 +61,9 @@ int64_t kernel_monotonic(struct sq_env *env)
     return clock_monotonic(&node->clock, world_now(node->world));
 }
 
-static void on_timer(void *context, struct sched_event *event)
+static void on_timer(void *context, struct sched_event *)
 {
     struct node *node = CONTAINER_OF(context, struct node, kernel);
-    (void)event;
     node->kernel.timer = 0;
     if (node->host->is_suspended) {
         kernel_set_timer(&node->env, kernel_now(&node->env) + NS_PER_S);

@@ -557,9 +557,8 @@ void lifecycle_on_pod_failure(struct node *main)
     lifecycle_on_exit(main);
 }
 
-static void reach_limit(void *context, struct sched_event *event)
+static void reach_limit(void *, struct sched_event *)
 {
-    (void)context, (void)event;
 }
 
 /* Virtual time stops at the last event, and idle programs cause none. */

@@ -53,11 +53,10 @@ static bool can_start(const struct command_check *check)
            !(check->awaits_others && operator_is_busy(node->world));
 }
 
-static void poll_check(void *context, struct sched_event *event)
+static void poll_check(void *context, struct sched_event *)
 {
     struct command_check *check = context;
     struct world *world = check->node->world;
-    (void)event;
     if (check->job != NULL && !operator_job_is_running(check->job)) { /* its node went down */
         check->job = NULL;
         check->is_due = true;
@@ -97,9 +96,8 @@ static void make_due(struct command_check *check, bool awaits_others)
     }
 }
 
-static void fire_at(void *context, struct sched_event *event)
+static void fire_at(void *context, struct sched_event *)
 {
-    (void)event;
     make_due(context, false);
 }
 
@@ -114,10 +112,9 @@ static void schedule_every(struct command_check *check)
     }
 }
 
-static void fire_every(void *context, struct sched_event *event)
+static void fire_every(void *context, struct sched_event *)
 {
     const struct world *world = ((const struct command_check *)context)->node->world;
-    (void)event;
     if (!world->is_auditing) { /* the run may have ended early */
         make_due(context, false);
         schedule_every(context);

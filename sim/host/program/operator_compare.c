@@ -165,11 +165,10 @@ static bool judge_round(const struct comparison *comparison)
 
 static void start_round(void *context, struct sched_event *event);
 
-static void poll_round(void *context, struct sched_event *event)
+static void poll_round(void *context, struct sched_event *)
 {
     struct comparison *comparison = context;
     const int64_t now_ns = world_now(comparison->world);
-    (void)event;
     for (uint32_t i = 0; i < comparison->group->count; i++) {
         if (comparison->jobs[i] != NULL && operator_job_is_running(comparison->jobs[i])) {
             schedule(comparison, now_ns + POLL_NS, poll_round);

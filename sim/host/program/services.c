@@ -639,10 +639,9 @@ bool services_have_settled(const struct world *world)
 }
 
 /* Virtual time stops at the last event, and idle programs cause none. */
-static void poll_services(void *context, struct sched_event *event)
+static void poll_services(void *context, struct sched_event *)
 {
     struct world *world = context;
-    (void)event;
     if (world->services->is_waiting) {
         struct sched_event *next =
             sched_push(&world->sched, time_add(world_now(world), POLL_NS), NULL);

@@ -67,11 +67,10 @@ static void extend(struct startup *startup, int64_t from_ns, int64_t limit_ns)
 }
 
 /* Each boot can release other nodes, which may come earlier in the order of the nodes. */
-static void start_waiting(void *context, struct sched_event *event)
+static void start_waiting(void *context, struct sched_event *)
 {
     struct startup *startup = context;
     struct world *world = startup->world;
-    (void)event;
     for (bool has_booted = world->startup == startup; has_booted;) {
         has_booted = false;
         for (uint32_t i = 0; i < world->node_count; i++) {
@@ -101,9 +100,8 @@ static void wake_waiting(struct startup *startup)
     }
 }
 
-static void note_port(void *context, uint16_t port)
+static void note_port(void *context, uint16_t)
 {
-    (void)port;
     *(bool *)context = true;
 }
 
@@ -155,12 +153,11 @@ static void settle_for(struct startup *startup, int64_t ns)
     extend(startup, end_ns, startup->retry_ns);
 }
 
-static void end_settling(void *context, struct sched_event *event)
+static void end_settling(void *context, struct sched_event *)
 {
     struct startup *startup = context;
     struct world *world = startup->world;
     const bool was_installing = startup->is_installing;
-    (void)event;
     startup->is_installing =
         startup->install_polls++ < LISTEN_NS / NS_PER_S && is_installing(world);
     if (startup->is_installing || was_installing) {
@@ -400,38 +397,34 @@ static void relay_life(void *context, const struct sq_life_event *life)
     }
 }
 
-static void relay_always(void *context, sq_node node, sq_time time, uint64_t event,
-                         const char *name, const char *text)
+static void relay_always(void *context, sq_node node, sq_time, uint64_t event, const char *name,
+                         const char *text)
 {
     const struct sq_observer *observer = ((const struct startup *)context)->observer;
-    (void)time;
     if (observer->on_always != NULL) {
         observer->on_always(observer->context, node, 0, event, name, text);
     }
 }
 
-static void relay_sometimes(void *context, sq_node node, sq_time time, const char *name)
+static void relay_sometimes(void *context, sq_node node, sq_time, const char *name)
 {
     const struct sq_observer *observer = ((const struct startup *)context)->observer;
-    (void)time;
     if (observer->on_sometimes != NULL) {
         observer->on_sometimes(observer->context, node, 0, name);
     }
 }
 
-static void relay_held(void *context, sq_node node, sq_time time, const char *name)
+static void relay_held(void *context, sq_node node, sq_time, const char *name)
 {
     const struct sq_observer *observer = ((const struct startup *)context)->observer;
-    (void)time;
     if (observer->on_held != NULL) {
         observer->on_held(observer->context, node, 0, name);
     }
 }
 
-static void relay_role(void *context, sq_node node, sq_time time, enum sq_role role)
+static void relay_role(void *context, sq_node node, sq_time, enum sq_role role)
 {
     const struct sq_observer *observer = ((const struct startup *)context)->observer;
-    (void)time;
     if (observer->on_role != NULL) {
         observer->on_role(observer->context, node, 0, role);
     }

@@ -591,12 +591,11 @@ void templates_renew_chance(struct world *world, uint64_t chance)
 
 /* --------------------------------------------------------------------------- the end of the run */
 
-static void step(void *context, struct sched_event *event)
+static void step(void *context, struct sched_event *)
 {
     struct templates *all = context;
     const int64_t now_ns = world_now(all->world);
     const bool is_late = now_ns >= all->deadline_ns;
-    (void)event;
     all->event = 0;
     forget_lost_jobs(all);
     switch (all->phase) {

@@ -160,13 +160,12 @@ void watchdog_finish(struct node *node)
 
 /* --------------------------------------------------------------------------------------- timer */
 
-static void expire(void *context, struct sched_event *event)
+static void expire(void *context, struct sched_event *)
 {
     struct node *node = context;
     struct sq_env *env = &node->env;
     struct fault_set *faults = node->world->faults;
     const int64_t reboot_ns = spec_program_of(node->group)->reboot_ns;
-    (void)event;
     operator_watchdog(node)->timer = 0;
     env->trace->sometimes(env, PROBE_NAME_WATCHDOG);
     if (fault_explains_reset(faults, node, reboot_ns)) {

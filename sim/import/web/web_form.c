@@ -40,7 +40,7 @@ static bool is_sent(const GumboNode *element)
 
 static struct web_request fill_in(struct arena *arena, const GumboNode *form, const char *path)
 {
-    /* HTML closes a form at once if it begins between the rows of a table. It still has their
+    /* HTML closes a form immediately if it begins between the rows of a table. It still has their
      * fields. */
     const GumboNode *whole = form->v.element.children.length > 0 ? form : form->parent;
     struct web_pairs fields = {0};

@@ -594,9 +594,8 @@ static void read_breaker(struct build *build, struct view view, struct spec_clie
     }
 }
 
-static void read_limits(struct build *build, struct view limits, struct spec_client *client)
+static void read_limits(struct build *, struct view limits, struct spec_client *client)
 {
-    (void)build;
     client->limits = (struct spec_limits){
         .connections = limit_of(limits, "maxConnections"),
         .pending = limit_of(limits, "maxPendingRequests"),

@@ -161,13 +161,12 @@ static const struct schema_object exit_object = OBJECT("expectedExit", exit_keys
 typedef const char *entry_reader(const struct schema_key *key, struct spec_entry *entry,
                                  struct arena *arena);
 
-static const char *read_pattern(const struct schema_key *key, struct spec_entry *entry,
+static const char *read_pattern(const struct schema_key *, struct spec_entry *entry,
                                 struct arena *arena)
 {
     char *plain = arena_strdup(arena, entry->text);
     char reason[128];
     regex_t regex;
-    (void)key;
     if (plain[0] == '\0') {
         return "it is empty";
     }
@@ -204,19 +203,16 @@ static const char *read_named_pattern(const struct schema_key *key, struct spec_
                : read_pattern(key, entry, arena);
 }
 
-static const char *read_command(const struct schema_key *key, struct spec_entry *entry,
-                                struct arena *arena)
+static const char *read_command(const struct schema_key *, struct spec_entry *entry, struct arena *)
 {
-    (void)key, (void)arena;
     return strcmp(entry->name, "tell") == 0 ? "'tell' is a built-in signal; use another name"
            : entry->text[0] == '\0'         ? "it is empty; write a shell command"
                                             : NULL;
 }
 
 static const char *read_dependency(const struct schema_key *key, struct spec_entry *entry,
-                                   struct arena *arena)
+                                   struct arena *)
 {
-    (void)arena;
     return schema_read(key, entry->text, &entry->number, NULL)
                ? NULL
                : "write 'started', 'ready' or 'completed'";
@@ -246,10 +242,9 @@ static const char *read_condition(const struct schema_key *key, struct spec_entr
 }
 
 static const char *read_health(const struct schema_key *key, struct spec_entry *entry,
-                               struct arena *arena)
+                               struct arena *)
 {
     int64_t *number = &entry->number;
-    (void)arena;
     if (entry->kind == SPEC_HEALTH_TEST) {
         return NULL;
     }
@@ -283,20 +278,17 @@ static const char *read_exit(const struct schema_key *key, struct spec_entry *en
     return entry->number >= 0 ? NULL : "write a number from 0 to 255, or a signal such as SIGABRT";
 }
 
-static const char *read_sysctl(const struct schema_key *key, struct spec_entry *entry,
+static const char *read_sysctl(const struct schema_key *, struct spec_entry *entry,
                                struct arena *arena)
 {
     struct sysctls settings;
-    (void)key;
     sysctl_init(&settings);
     return kernel_settings_apply(&settings, entry->name, entry->text, arena);
 }
 
-static const char *read_ulimit(const struct schema_key *key, struct spec_entry *entry,
-                               struct arena *arena)
+static const char *read_ulimit(const struct schema_key *, struct spec_entry *entry, struct arena *)
 {
     struct ulimit limit;
-    (void)key, (void)arena;
     return ulimit_read(entry->name, entry->text, &limit);
 }
 

@@ -42,9 +42,8 @@ const struct schema_object build_replicas_object = {
     .name = "replicas", .keys = keys, .key_count = ARRAY_COUNT(keys), .has_options = true};
 
 const char *build_replicas_entry(const struct schema_key *key, struct spec_entry *entry,
-                                 struct arena *arena)
+                                 struct arena *)
 {
-    (void)arena;
     if (entry->kind == SPEC_REPLICAS_EXCEPT ||
         schema_read(key, entry->text, &entry->number, NULL)) {
         return NULL;

@@ -195,9 +195,8 @@ static const struct yaml_node *copy_scale(struct reading *reading, const struct 
                               reading_default(reading, deploy, "replicas", scale));
 }
 
-static const struct yaml_node *drop_null(struct reading *reading, const struct yaml_node *node)
+static const struct yaml_node *drop_null(struct reading *, const struct yaml_node *node)
 {
-    (void)reading;
     return yaml_is_null(node) ? NULL : node;
 }
 

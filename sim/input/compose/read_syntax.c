@@ -111,16 +111,13 @@ static const struct yaml_node *drop_extensions(struct reading *reading,
     return is_name ? node : NULL;
 }
 
-static const struct yaml_node *drop(struct reading *reading, const struct yaml_node *node)
+static const struct yaml_node *drop(struct reading *, const struct yaml_node *)
 {
-    (void)reading;
-    (void)node;
     return NULL;
 }
 
-static const struct yaml_node *drop_empty(struct reading *reading, const struct yaml_node *node)
+static const struct yaml_node *drop_empty(struct reading *, const struct yaml_node *node)
 {
-    (void)reading;
     return node->kind == YAML_SCALAR && node->text[0] == '\0' ? NULL : node;
 }
 

@@ -150,11 +150,10 @@ static void say_first_stop(const struct server_stop *stop)
 /* -------------------------------------------------------------------------------------- session */
 
 /* Makes squall's futex wait return, even if that has not begun yet. */
-static void on_child(int signal)
+static void on_child(int)
 {
     shm_turn *turn = awaited_turn;
     uint32_t awaited = TURN_AWAITED;
-    (void)signal;
     if (turn != NULL) {
         __atomic_compare_exchange_n(turn, &awaited, TURN_AWAY, false, __ATOMIC_SEQ_CST,
                                     __ATOMIC_SEQ_CST);

@@ -49,7 +49,7 @@ void debugger_begin(struct world *world, const struct debugger_order *order);
 /* Between two events: stops the process. If it does not exist yet, it stops when it starts. */
 void debugger_stop(void);
 /* After the run's last event. False: the process never existed, and gdb has not started. */
-bool debugger_end(struct err *err);
+[[nodiscard]] bool debugger_end(struct err *err);
 /* True if gdb has written to the process's memory or registers. */
 bool debugger_has_changed_run(void);
 /* Tells gdb how the process has ended, and waits until gdb exits. */

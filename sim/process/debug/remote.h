@@ -25,7 +25,7 @@ struct remote {
 
 /* gdb connects, runs the commands, and reads further ones from standard input. `commands` ends with
  * NULL. squall ignores Ctrl-C from now on. */
-bool remote_open(struct remote *remote, const char *const *commands, struct err *err);
+[[nodiscard]] bool remote_open(struct remote *remote, const char *const *commands, struct err *err);
 /* Ends the connection after gdb has, and waits until gdb exits. */
 void remote_close(struct remote *remote);
 /* Waits for a packet, which is valid until the next call. NULL: gdb has disconnected. */

@@ -84,10 +84,9 @@ static void list_threads(const struct server *server, struct text *xml)
     text_add(xml, "</threads>");
 }
 
-static void answer_stop(struct server *server, const char *request, struct text *reply)
+static void answer_stop(struct server *server, const char *, struct text *reply)
 {
     const struct server_stop *stop = &server->stop;
-    (void)request;
     text_printf(reply, "T%02x", gdb_signal(stop->signal));
     if (stop->is_exec) {
         struct text name;
@@ -145,10 +144,9 @@ static void answer_tls(struct server *server, const char *request, struct text *
 
 /* ------------------------------------------------------------------------ registers and memory */
 
-static void answer_registers(struct server *server, const char *request, struct text *reply)
+static void answer_registers(struct server *server, const char *, struct text *reply)
 {
     struct debug_registers registers;
-    (void)request;
     if (!tracee_get(&server->tracee, server->selected, &registers)) {
         registers = (struct debug_registers){0}; /* the loader has not started its program */
     }
@@ -292,9 +290,8 @@ static void answer_monitor(struct server *server, const char *request, struct te
     text_release(&text);
 }
 
-static void answer_supported(struct server *server, const char *request, struct text *reply)
+static void answer_supported(struct server *, const char *, struct text *reply)
 {
-    (void)server, (void)request;
     text_printf(reply,
                 "PacketSize=%x;QStartNoAckMode+;multiprocess+;swbreak+;exec-events+;"
                 "vContSupported+;qXfer:features:read+;qXfer:auxv:read+;qXfer:threads:read+;"
@@ -302,10 +299,8 @@ static void answer_supported(struct server *server, const char *request, struct 
                 REMOTE_PACKET_BYTES);
 }
 
-static void answer_no_acknowledgments(struct server *server, const char *request,
-                                      struct text *reply)
+static void answer_no_acknowledgments(struct server *server, const char *, struct text *reply)
 {
-    (void)request;
     server->remote.acknowledges = false;
     text_add(reply, "OK");
 }

@@ -191,18 +191,16 @@ static void end_post_start(struct process *process)
     lifecycle_on_hooks_done(process->env);
 }
 
-static void begin_post_start(struct sq_env *env, void *unused)
+static void begin_post_start(struct sq_env *env, void *)
 {
-    (void)unused;
     run_all(process_of(env), (struct hooks){.option = "postStart",
                                             .entries = program_options(env)->post_start,
                                             .then = end_post_start});
     run_until_idle(process_of(env));
 }
 
-static void delay_post_start(struct sq_env *env, void *unused)
+static void delay_post_start(struct sq_env *env, void *)
 {
-    (void)unused;
     env->clock->sleep(env, DELAY_NS);
     env->fiber->post(env, begin_post_start, NULL);
 }

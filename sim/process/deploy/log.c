@@ -180,10 +180,9 @@ static void keep_last_output(const struct process *process, const char *line)
     last_output_add(process->env, (struct output_news){line, log_last_line(process), error});
 }
 
-static void on_line(struct process *process, void *context, const char *line)
+static void on_line(struct process *process, void *, const char *line)
 {
     SHM_ASSERT(process->log != NULL);
-    (void)context;
     const char *restored = paths_restore(process, line);
     const char *shown = secrets_mask(restored);
     program_print(process->env, shown);
@@ -225,9 +224,8 @@ static void on_sanitizer_line(struct process *process, void *context, const char
     }
 }
 
-static void on_assertion(struct process *process, void *context, const char *line)
+static void on_assertion(struct process *process, void *, const char *line)
 {
-    (void)context;
     assertions_read_line(process->env, line);
 }
 

@@ -121,10 +121,9 @@ static void send_stop_signal(struct process *process)
 }
 
 /* A hook may stop the program itself, so the stop is orderly from here on. */
-void operate_stop(struct sq_env *env, void *unused)
+void operate_stop(struct sq_env *env, void *)
 {
     struct process *process = process_of(env);
-    (void)unused;
     deadlock_check(process);
     process->stop_signal = container_stop_signal(program_options(env));
     hooks_before_stop(process, send_stop_signal);

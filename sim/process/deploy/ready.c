@@ -287,11 +287,10 @@ static void note_wait(struct process *process, uint32_t index)
     }
 }
 
-static void test_conditions(struct sq_env *env, void *unused)
+static void test_conditions(struct sq_env *env, void *)
 {
     struct process *process = process_of(env);
     const struct spec_entries conditions = ready_of(process)->conditions;
-    (void)unused;
     if (!startup_awaits(env)) {
         return;
     }
@@ -325,9 +324,8 @@ static void test_conditions(struct sq_env *env, void *unused)
     }
 }
 
-static void poll_conditions(struct sq_env *env, void *unused)
+static void poll_conditions(struct sq_env *env, void *)
 {
-    (void)unused;
     while (startup_awaits(env)) {
         env->fiber->post(env, test_conditions, NULL);
         env->clock->sleep(env, POLL_NS);
@@ -398,10 +396,9 @@ void ready_report_timeout(struct sq_env *env)
     report_timeout(process, find_unmet(process));
 }
 
-void ready_run_command(struct sq_env *env, void *unused)
+void ready_run_command(struct sq_env *env, void *)
 {
     struct process *process = process_of(env);
-    (void)unused;
     if (ready_observe(env).awaits_command) {
         const uint32_t index = find_unmet(process);
         start_command(process, index, ready_of(process)->conditions.items[index].text);

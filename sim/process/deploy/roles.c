@@ -92,13 +92,12 @@ static void read_probe_line(struct process *process, void *context, const char *
 
 /* A probe fails while the server starts, so a failure only clears the role. The log shows each
  * change of the result. */
-static void on_probe_done(struct process *process, void *context, const struct shell_result *result)
+static void on_probe_done(struct process *process, void *, const struct shell_result *result)
 {
     struct sq_env *env = process->env;
     struct probe_answer answer = {false, SQ_ROLE_NONE};
     struct log_splitter lines = {.on_line = read_probe_line, .context = &answer};
     char text[sizeof(process->probe_result)];
-    (void)context;
     if (result->failure == NULL) {
         log_split(process, &lines, result->output, result->size);
         log_split_end(process, &lines);

@@ -22,31 +22,27 @@ static const char start_shell[] =
 
 /* -------------------------------------------------------------------------------------- output */
 
-static void on_stdout(struct process *process, void *context, const char *data, size_t size)
+static void on_stdout(struct process *, void *context, const char *data, size_t size)
 {
     struct session *session = context;
-    (void)process;
     session->on_output(session, SESSION_STDOUT, data, size);
 }
 
-static void on_stderr(struct process *process, void *context, const char *data, size_t size)
+static void on_stderr(struct process *, void *context, const char *data, size_t size)
 {
     struct session *session = context;
-    (void)process;
     session->on_output(session, SESSION_STDERR, data, size);
 }
 
-static void on_modes(struct process *process, void *context, const char *data, size_t size)
+static void on_modes(struct process *, void *context, const char *data, size_t size)
 {
     struct session *session = context;
-    (void)process;
     session->on_output(session, SESSION_MODES, data, size);
 }
 
-static void on_command_exit(struct process *process, void *context, int status)
+static void on_command_exit(struct process *, void *context, int status)
 {
     struct session *session = context;
-    (void)process;
     session->is_done = true;
     session->status = status;
 }

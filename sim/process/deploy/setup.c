@@ -35,12 +35,11 @@ uint64_t setup_hash(const struct spec_program *options, uint64_t hash)
     return requires_hash(options, hash);
 }
 
-static void on_exit_of_command(struct process *process, void *context, int status)
+static void on_exit_of_command(struct process *process, void *, int status)
 {
     SHM_ASSERT(startup_is_setup(process->env));
     char how[64];
     char text[96];
-    (void)context;
     if (status == 0) {
         startup_ready(process->env);
         return;
@@ -50,11 +49,10 @@ static void on_exit_of_command(struct process *process, void *context, int statu
     ready_fail(process, text, spawn_sign_status(status, how), blame_command(process, 0));
 }
 
-static void await_limit(struct sq_env *env, void *unused)
+static void await_limit(struct sq_env *env, void *)
 {
     char phrase[80];
     char text[96];
-    (void)unused;
     env->clock->sleep(env, startup_limit_ns(env));
     (void)snprintf(phrase, sizeof(phrase), PHRASE_SETUP_LATE,
                    (int)(startup_limit_ns(env) / NS_PER_MINUTE));

@@ -24,9 +24,8 @@ void compute_begin(struct process *process)
 
 /* --------------------------------------------------------------------------------------- quota */
 
-static void run_unthrottled(struct sq_env *env, void *unused)
+static void run_unthrottled(struct sq_env *env, void *)
 {
-    (void)unused;
     run_until_idle(process_of(env));
 }
 

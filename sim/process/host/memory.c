@@ -228,11 +228,10 @@ static bool kill_one(struct process *process)
     return has_victim;
 }
 
-void memory_apply_limit(struct sq_env *env, void *unused)
+void memory_apply_limit(struct sq_env *env, void *)
 {
     struct process *process = process_of(env);
     struct shm_memory *shared = &process->shm->memory_use;
-    (void)unused;
     memory_load(process);
     if (!shm_memory_is_limited(shared) || shared->committed_bytes == 0) {
         return;
@@ -248,10 +247,9 @@ void memory_apply_limit(struct sq_env *env, void *unused)
     }
 }
 
-void memory_oom_kill(struct sq_env *env, void *unused)
+void memory_oom_kill(struct sq_env *env, void *)
 {
     struct process *process = process_of(env);
-    (void)unused;
     if (!kill_one(process) && process->shm->memory_use.committed_bytes > 0) {
         env->trace->note(env, SQ_NOTE_FAILED_COMMAND, "oom-kill",
                          "it killed nothing, because each process has an oom_score_adj of -1000");

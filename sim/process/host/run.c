@@ -625,9 +625,8 @@ static uint32_t pick(struct process *process)
     return reporting != 0 ? reporting - 1 : shm_pick(shm);
 }
 
-static void run_after_pause(struct sq_env *env, void *unused)
+static void run_after_pause(struct sq_env *env, void *)
 {
-    (void)unused;
     process_of(env)->awaits_input = false;
     run_until_idle(process_of(env));
 }

@@ -698,11 +698,10 @@ static void test_flush(struct process *process, struct copy *copy)
 
 /* ------------------------------------------------------------------------------------ protocol */
 
-static void client_timer(struct process *process, uint64_t tag)
+static void client_timer(struct process *process, uint64_t)
 {
     struct client *client = client_of(process);
     const sq_time now = now_of(process);
-    (void)tag;
     if (client->timer != 0) { /* this call may be for an older timer */
         process->env->clock->cancel(process->env, client->timer);
     }

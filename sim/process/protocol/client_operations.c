@@ -68,9 +68,8 @@ static void put_stored(struct line *line, const struct sq_step *step)
     }
 }
 
-static void write_nothing(struct line *line, const struct client_request *request)
+static void write_nothing(struct line *, const struct client_request *)
 {
-    (void)line, (void)request;
 }
 
 static void write_key(struct line *line, const struct client_request *request)
@@ -188,9 +187,8 @@ static bool is_array(const char *value)
 }
 
 static const char *read_nothing(struct client_results *results,
-                                const struct client_request *request, const char *value)
+                                const struct client_request *request, const char *)
 {
-    (void)value;
     for (uint32_t i = 0; i < request->step_count; i++) {
         add(results, 0);
     }
@@ -223,20 +221,18 @@ static const char *read_optional(struct client_results *results,
                : "\"value\" must be an integer, or null if there is none";
 }
 
-static const char *read_offset(struct client_results *results, const struct client_request *request,
+static const char *read_offset(struct client_results *results, const struct client_request *,
                                const char *value)
 {
-    (void)request;
     add(results, 1);
     return add_integer(results, value) && *value != '-'
                ? NULL
                : "\"value\" must be the record's offset, an integer from 0";
 }
 
-static const char *read_id(struct client_results *results, const struct client_request *request,
+static const char *read_id(struct client_results *results, const struct client_request *,
                            const char *value)
 {
-    (void)request;
     add(results, 1);
     add(results, json_number(value));
     return value != NULL && !is_null(value) ? NULL : "\"value\" must be the generated ID";
@@ -273,12 +269,11 @@ static const char *read_records(struct client_results *results,
                : wrong;
 }
 
-static const char *read_pairs(struct client_results *results, const struct client_request *request,
+static const char *read_pairs(struct client_results *results, const struct client_request *,
                               const char *value)
 {
     const size_t head = results->count;
     bool is_valid = is_array(value);
-    (void)request;
     add(results, 0);
     for (const char *pair = json_first(value); pair != NULL && is_valid; pair = json_next(pair)) {
         const char *key = json_first(pair);

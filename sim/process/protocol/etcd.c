@@ -464,9 +464,8 @@ static const char *etcd_refuse(const struct spec_program *options)
 }
 
 /* The option `tell` holds commands of Redis. */
-static void etcd_signal(struct process *process, int64_t value)
+static void etcd_signal(struct process *process, int64_t)
 {
-    (void)value;
     process->env->trace->refuse(process->env);
 }
 

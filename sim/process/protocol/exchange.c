@@ -11,18 +11,16 @@ struct exchange_link {
     struct exchange *exchange;
 };
 
-static size_t on_receive(struct process *process, struct connection *connection, const char *data,
+static size_t on_receive(struct process *, struct connection *connection, const char *data,
                          size_t size)
 {
     struct exchange *exchange = ((struct exchange_link *)connection)->exchange;
-    (void)process;
     exchange->on_data(exchange, data, size);
     return size;
 }
 
-static void on_closed(struct process *process, struct connection *connection)
+static void on_closed(struct process *, struct connection *connection)
 {
-    (void)process;
     ((struct exchange_link *)connection)->exchange->is_closed = true;
 }
 

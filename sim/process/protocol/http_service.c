@@ -656,9 +656,8 @@ static void service_start(struct process *process)
 }
 
 /* The option `tell` holds commands of Redis. */
-static void service_signal(struct process *process, int64_t value)
+static void service_signal(struct process *process, int64_t)
 {
-    (void)value;
     process->env->trace->refuse(process->env);
 }
 

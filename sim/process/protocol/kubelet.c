@@ -74,10 +74,9 @@ static void end_run(struct run *run, enum pod_result result, const char *text)
 
 /* ------------------------------------------------------------------------------------- commands */
 
-static void on_command(struct process *process, void *context, const struct shell_result *result)
+static void on_command(struct process *, void *context, const struct shell_result *result)
 {
     struct run *run = context;
-    (void)process;
     pod_action_done(run->action, run->serial,
                     result->failure == NULL ? POD_SUCCESS
                     : result->is_missing    ? POD_ERROR
@@ -263,12 +262,11 @@ static void on_headers(struct http_call *call)
 }
 
 /* A hook succeeds with any response. Neither it nor a redirection needs a complete body. */
-static void on_response(struct http_call *call, enum http_event event, const char *body)
+static void on_response(struct http_call *call, enum http_event event, const char *)
 {
     struct run *run = (struct run *)call;
     char text[PATH_SIZE];
     const enum redirection redirection = redirection_of(run, text);
-    (void)body;
     if (event != HTTP_EVENT_RESPONSE && !run->has_headers) {
         end_run(run, POD_FAILURE, "got no complete HTTP response");
     } else if (redirection != REDIRECTION_NONE && run->requests == REQUESTS_MAX) {

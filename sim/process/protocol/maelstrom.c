@@ -683,9 +683,8 @@ static size_t maelstrom_receive(struct process *process, struct connection *conn
     return size;
 }
 
-static void maelstrom_timer(struct process *process, uint64_t tag)
+static void maelstrom_timer(struct process *process, uint64_t)
 {
-    (void)tag;
     maelstrom_services_await(process->env);
 }
 

@@ -198,10 +198,8 @@ static void send_step(struct sq_env *env, struct service_call *call, enum sq_ste
     call->kind = kind;
 }
 
-static void on_greeted(struct sq_env *env, void *argument, enum sq_status status, const void *data,
-                       size_t size)
+static void on_greeted(struct sq_env *env, void *, enum sq_status status, const void *, size_t)
 {
-    (void)argument, (void)data, (void)size;
     if (status == SQ_OK) {
         maelstrom_greet(process_of(env));
         run_until_idle(process_of(env));

@@ -335,9 +335,8 @@ static const char *postgres_refuse(const struct spec_program *options)
 }
 
 /* The option `tell` holds commands of Redis. */
-static void postgres_signal(struct process *process, int64_t value)
+static void postgres_signal(struct process *process, int64_t)
 {
-    (void)value;
     process->env->trace->refuse(process->env);
 }
 

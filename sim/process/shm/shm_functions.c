@@ -131,9 +131,8 @@ static struct shm_span find(const struct shm_functions *list, struct search sear
 /* ----------------------------------------------------------------------------------- .eh_frame */
 
 /* A CIE of version 1 with the augmentation "zR", and then an FDE that refers to it. */
-static bool starts_frames(const struct shm_functions *list, struct shm_span at, uint64_t unused)
+static bool starts_frames(const struct shm_functions *, struct shm_span at, uint64_t)
 {
-    (void)list, (void)unused;
     return read64(at, 4) == UINT64_C(0x00527a0100000000) &&
            read32(at, (uint64_t)read32(at, 0) + 8) == read32(at, 0) + 8;
 }
@@ -178,9 +177,8 @@ static bool next_frame(struct shm_functions *list, struct shm_function *function
 
 /* ------------------------------------------------------------------------------------------ Go */
 
-static bool is_build_info(const struct shm_functions *list, struct shm_span at, uint64_t unused)
+static bool is_build_info(const struct shm_functions *, struct shm_span at, uint64_t)
 {
-    (void)list, (void)unused;
     return at.size >= strlen(GO_BUILD_INFO) &&
            memcmp(at.data, GO_BUILD_INFO, strlen(GO_BUILD_INFO)) == 0;
 }
@@ -198,11 +196,10 @@ static uint64_t go_rows_of(struct shm_span table)
 }
 
 /* Before Go 1.18, a row has an address, which only the files at fixed addresses contain. */
-static bool is_go_table(const struct shm_functions *list, struct shm_span at, uint64_t unused)
+static bool is_go_table(const struct shm_functions *list, struct shm_span at, uint64_t)
 {
     const uint32_t version = go_version_of(at);
     const uint64_t rows = go_rows_of(at);
-    (void)unused;
     if ((read32(at, 4) & GO_SIZES_MASK) != GO_SIZES || read64(at, GO_COUNT) >= at.size / 8 ||
         rows >= at.size) {
         return false;

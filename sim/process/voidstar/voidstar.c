@@ -131,9 +131,8 @@ void fuzz_error_message(const char *message)
     write_line(STANDARD_ERROR, message, length_of(message));
 }
 
-void fuzz_set_source_name(const char *name)
+void fuzz_set_source_name(const char *)
 {
-    (void)name;
 }
 
 void fuzz_exit(int status)
@@ -143,16 +142,14 @@ void fuzz_exit(int status)
 
 /* ----------------------------------------------------------------------------------- coverage */
 
-size_t init_coverage_module(size_t edge_count, const char *symbols)
+size_t init_coverage_module(size_t edge_count, const char *)
 {
     static _Atomic size_t edges;
-    (void)symbols;
     return (edges += edge_count) - edge_count;
 }
 
-bool notify_coverage(size_t edge)
+bool notify_coverage(size_t)
 {
-    (void)edge;
     return false;
 }
 
@@ -167,9 +164,8 @@ uint64_t instrumentation_request_abi_version(uint64_t requested)
 }
 
 /* Grants the largest lease of the generation 0. */
-uint64_t notify_coverage_v2(size_t edge, uint64_t hits)
+uint64_t notify_coverage_v2(size_t, uint64_t)
 {
-    (void)edge, (void)hits;
     return (UINT64_C(1) << (2 * LEASE_BITS)) - 1;
 }
 
@@ -180,9 +176,8 @@ const uint64_t *coverage_lease_generation_addr(void)
 }
 
 /* NOLINTBEGIN(*-reserved-identifier,cert-dcl*) */
-void __sanitizer_cov_pcs_init(const uintptr_t *first, const uintptr_t *end)
+void __sanitizer_cov_pcs_init(const uintptr_t *, const uintptr_t *)
 {
-    (void)first, (void)end;
 }
 
 void __sanitizer_cov_trace_pc_guard_init(uint32_t *first, const uint32_t *end)
@@ -197,9 +192,8 @@ void __sanitizer_cov_trace_pc_guard(uint32_t *guard)
     *guard = 0;
 }
 
-void __sanitizer_cov_trace_pc_guard_internal(uint32_t *guard, uint64_t edge)
+void __sanitizer_cov_trace_pc_guard_internal(uint32_t *guard, uint64_t)
 {
-    (void)edge;
     *guard = 0;
 }
 /* NOLINTEND(*-reserved-identifier,cert-dcl*) */

@@ -70,11 +70,9 @@ static void on_complete(void *context, const struct sq_operation *operation)
     calibration->failed += sq_is_answered(operation) ? 0 : 1;
 }
 
-static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
-                      const char *text)
+static void on_always(void *context, sq_node, sq_time, uint64_t, const char *name, const char *text)
 {
     struct trial *trial = context;
-    (void)node, (void)time, (void)event;
     if (trial->problem[0] == '\0') {
         (void)snprintf(trial->problem, sizeof(trial->problem), "the check '%s' failed: %s", name,
                        text != NULL ? text : "");

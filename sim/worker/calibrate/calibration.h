@@ -15,7 +15,7 @@
 /* The scenario's first steady load; NULL: it has none. */
 const struct spec_load *calibration_load(const struct run_spec *spec);
 /* False: the run is no basis for costs, and `err` says why. */
-bool calibration_run(struct calibration *calibration, const struct run_spec *spec,
-                     struct arena *arena, struct err *err);
+[[nodiscard]] bool calibration_run(struct calibration *calibration, const struct run_spec *spec,
+                                   struct arena *arena, struct err *err);
 
 #endif

@@ -9,6 +9,6 @@
 #include "sim/spec/program_cost.h"
 
 /* Sets the kernel's share of each cost, in ns. It takes less than a second. */
-bool kernel_costs_measure(double cost_ns[COST_COUNT], struct err *err);
+[[nodiscard]] bool kernel_costs_measure(double cost_ns[COST_COUNT], struct err *err);
 
 #endif

@@ -78,7 +78,7 @@ static _Noreturn void tell(const char *what, int status)
     if (kept != NULL && status == EXIT_INTERRUPTED) {
         outfile_discard(kept);
     } else if (kept != NULL) {
-        outfile_commit(kept, NULL);
+        (void)outfile_commit(kept, NULL); /* the crash is the error to report */
     }
     if (death_function != NULL && status == EXIT_CHECK_FAILED) {
         death_function(death_user, what + strlen("error, "));

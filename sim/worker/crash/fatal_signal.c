@@ -254,9 +254,8 @@ static void on_signal(int number, siginfo_t *info, void *context)
 }
 
 /* Called by exit() with no lock held, and never again. */
-static void on_exit_called(int number, void *user)
+static void on_exit_called(int number, void *)
 {
-    (void)user;
     if (checker_guard_is_running()) {
         char how[32];
         on_exit(on_exit_called, NULL);

@@ -28,7 +28,7 @@ uint32_t repetition_number(const struct run_result *result);
 uint64_t repetition_first_digest(const struct run_result *result);
 /* repetition_number of a stored run. */
 struct results;
-bool repetition_read_number(struct results *results, int64_t run_id, uint32_t *number,
-                            struct err *err);
+[[nodiscard]] bool repetition_read_number(struct results *results, int64_t run_id, uint32_t *number,
+                                          struct err *err);
 
 #endif

@@ -225,11 +225,10 @@ struct failure {
     struct signature signature;
 };
 
-static void keep_failure(void *context, sq_node node, sq_time time, uint64_t event,
-                         const char *name, const char *text)
+static void keep_failure(void *context, sq_node, sq_time, uint64_t, const char *name,
+                         const char *text)
 {
     struct failure *failure = context;
-    (void)node, (void)time, (void)event;
     if (failure->text.length == 0) {
         const struct signature *given = failure->world->signature;
         text_add(&failure->text, text != NULL ? text : name);
@@ -264,9 +263,8 @@ static void pass_host_error(void *context, const char *text)
     _exit(MACHINE_REFUSED);
 }
 
-static void print_context(void *context, FILE *out)
+static void print_context(void *, FILE *out)
 {
-    (void)context;
     (void)fputs("  while running the option 'setup' or 'cacheFirstBoot'\n", out);
 }
 
@@ -403,9 +401,8 @@ static struct startup_image capture(struct node *node, const struct failure *fir
     return result.image;
 }
 
-static const struct startup_image *find_captured(struct world *world, sq_node node)
+static const struct startup_image *find_captured(struct world *, sq_node)
 {
-    (void)world, (void)node;
     return &captured;
 }
 

@@ -37,11 +37,11 @@ void cpu_file_pack(const struct cpu_origin *origin, const struct spec_paths *pat
 void cpu_file_init(struct cpu_file *file);
 void cpu_file_release(struct cpu_file *file);
 /* The bytes are untrusted. An error names the damage. */
-bool cpu_file_unpack(struct cpu_file *file, const struct vec *bytes, struct err *err);
+[[nodiscard]] bool cpu_file_unpack(struct cpu_file *file, const struct vec *bytes, struct err *err);
 /* Replaces `recording` with that of a stored run whose inputs are known to be unchanged. The run
  * must have one. */
-bool cpu_file_read_stored(struct results *results, int64_t run_id, struct vec *recording,
-                          struct err *err);
+[[nodiscard]] bool cpu_file_read_stored(struct results *results, int64_t run_id,
+                                        struct vec *recording, struct err *err);
 /* True if a file that the programs read has other contents now. `path` then names it in text that
  * is safe to print. If the scenario has moved to `directory`, the files of its project are looked
  * for there. */

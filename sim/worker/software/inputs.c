@@ -456,9 +456,8 @@ bool inputs_compare_cpu_features(struct results *results, int64_t run_id, struct
                            &differs, err);
 }
 
-static bool adopt_cpu(void *context, const struct result_input *input)
+static bool adopt_cpu(void *, const struct result_input *input)
 {
-    (void)context;
     if (strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
         virtual_cpu_adopt(input->state);
     }

@@ -55,17 +55,17 @@ void inputs_add_cpu_features(const struct run_spec *spec, struct run_result *res
 
 /* Deletes the stored runs of the plan whose inputs have changed, and reports that on stderr.
  * `found` has the plan's cells in the results file. */
-bool inputs_drop_stale(struct results *results, const struct plan *plan,
-                       const struct results_found *found, struct err *err);
+[[nodiscard]] bool inputs_drop_stale(struct results *results, const struct plan *plan,
+                                     const struct results_found *found, struct err *err);
 bool inputs_are_stale(const struct run_spec *spec, const struct run_result *result);
 /* Has an input of this stored run changed? */
-bool inputs_have_changed(struct results *results, const struct run_spec *spec, int64_t run_id,
-                         bool *have_changed, struct err *err);
+[[nodiscard]] bool inputs_have_changed(struct results *results, const struct run_spec *spec,
+                                       int64_t run_id, bool *have_changed, struct err *err);
 /* Describes how this CPU differs from that of a stored run. It appends nothing if they are equal,
  * or if the run has no CPU features. */
-bool inputs_compare_cpu_features(struct results *results, int64_t run_id, struct text *difference,
-                                 struct err *err);
+[[nodiscard]] bool inputs_compare_cpu_features(struct results *results, int64_t run_id,
+                                               struct text *difference, struct err *err);
 /* Gives later runs the virtual CPU of a stored run, if the host can provide it. */
-bool inputs_adopt_cpu(struct results *results, int64_t run_id, struct err *err);
+[[nodiscard]] bool inputs_adopt_cpu(struct results *results, int64_t run_id, struct err *err);
 
 #endif

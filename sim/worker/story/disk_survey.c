@@ -555,12 +555,11 @@ static void watch_volumes(struct disk_survey *survey)
     }
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct disk_survey *survey = (struct disk_survey *)sink;
     const struct sq_operation *operation = subject;
-    (void)number;
     if (record->kind == TRACE_COMPLETE && subject != NULL &&
         survey_is_acknowledged_write(operation)) {
         survey->acknowledged += hash_mix(operation->key + 1, operation->argument);

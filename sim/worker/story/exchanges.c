@@ -212,12 +212,11 @@ static void on_hang_up(struct exchanges *exchanges, const struct packet *packet)
     }
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct exchanges *exchanges = CONTAINER_OF(sink, struct exchanges, sink);
     const struct packet *packet = subject;
-    (void)number;
     if (subject == NULL || exchanges->world->trace.is_starting) {
         return;
     }

@@ -84,13 +84,10 @@ struct prefix_watch {
     struct run_prefix *prefix;
 };
 
-static void watch_prefix(struct trace_sink *sink, uint64_t number,
-                         const struct trace_record *record, const void *subject)
+static void watch_prefix(struct trace_sink *sink, uint64_t, const struct trace_record *,
+                         const void *)
 {
     const struct prefix_watch *watch = CONTAINER_OF(sink, struct prefix_watch, sink);
-    (void)number;
-    (void)record;
-    (void)subject;
     watch->prefix->is_repeated |= watch->trace->count == watch->prefix->records &&
                                   watch->trace->digest == watch->prefix->digest;
 }

@@ -56,8 +56,8 @@ void failure_trace_blame(const struct seed_request *telling,
 /* Builds the stories of the outcome's shortest failures, one per kind of failure, and that of its
  * first crossed threshold, and stores them with their runs. `pool` has the plan, its settings
  * and `on_idle`. Adds the CPU time to `account`. Sets `err` on failure. */
-bool failure_trace_store(struct results *results, const struct pool_options *pool,
-                         const struct outcome *outcome, struct cpu_account *account,
-                         struct err *err);
+[[nodiscard]] bool failure_trace_store(struct results *results, const struct pool_options *pool,
+                                       const struct outcome *outcome, struct cpu_account *account,
+                                       struct err *err);
 
 #endif

@@ -47,14 +47,13 @@ static void keep_step(struct recording *recording, const struct sq_fault_event *
     }
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct recording *recording = CONTAINER_OF(sink, struct recording, sink);
     const struct world *world = recording->exchanges.world;
     char line[OUTPUT_LINE_SIZE] = "log: ";
     const size_t start = strlen(line);
-    (void)number;
     if (record->kind == TRACE_FAULT && subject != NULL) {
         keep_step(recording, subject);
     }

@@ -136,11 +136,10 @@ static void continue_with_veto(struct guilt *guilt, struct run_result *result)
     seed_run_end(guilt->run, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
 }
 
-static void continue_in_twin(void *context, uint32_t way, struct run_result *result)
+static void continue_in_twin(void *context, uint32_t, struct run_result *result)
 {
     struct guilt *guilt = context;
     struct runner *runner = guilt->run->runner;
-    (void)way;
     runner->charged_ns = runner_cpu_ns(runner); /* a fork has its own clock */
     runner->cell = guilt->run->cell;
     runner->is_watched = false; /* its parent watches it */

@@ -16,11 +16,10 @@ static bool is_of_pod(uint64_t topic)
            topic == LOG_KUBELET;
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct pod_story *pods = CONTAINER_OF(sink, struct pod_story, sink);
-    (void)number;
     if (record->kind != TRACE_LOG || subject == NULL || record->node >= pods->world->node_count ||
         !pod_has(&pods->world->nodes[record->node]) || !is_of_pod(record->extra)) {
         return;

@@ -674,11 +674,10 @@ static void on_log(struct recorder *recorder, const struct trace_record *record,
     }
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct recorder *recorder = (struct recorder *)sink;
-    (void)number;
     if (record->time_ns > recorder->until_ns) {
         *recorder->is_over = true;
         return;

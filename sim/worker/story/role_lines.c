@@ -87,12 +87,11 @@ static void on_change(struct role_node *node, int64_t at_ns)
     node->last.text[0] = '\0';
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct role_lines *lines = (struct role_lines *)sink;
     const struct world *world = lines->world;
-    (void)number;
     if (record->kind == TRACE_FAULT) {
         lines->first_fault_ns = min_i64(lines->first_fault_ns, record->time_ns);
     }

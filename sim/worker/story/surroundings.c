@@ -150,12 +150,11 @@ static void on_seen(struct surroundings *surroundings, const struct trace_record
     }
 }
 
-static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+static void on_record(struct trace_sink *sink, uint64_t, const struct trace_record *record,
                       const void *subject)
 {
     struct surroundings *surroundings = CONTAINER_OF(sink, struct surroundings, sink);
     struct world *world = surroundings->world;
-    (void)number;
     if (record->time_ns > surroundings->until_ns) {
         world->stop_asked = true;
         return;

@@ -43,13 +43,11 @@ uint64_t *arch_argument(mcontext_t *machine, uint32_t index)
 }
 
 /* The virtual CPU has no instructions that copy a block. */
-uint64_t arch_block_size(const uint8_t *code, const mcontext_t *machine)
+uint64_t arch_block_size(const uint8_t *, const mcontext_t *)
 {
-    (void)code, (void)machine;
     return 0;
 }
 
-void arch_copy_block(const uint8_t *code, mcontext_t *machine, uint64_t size)
+void arch_copy_block(const uint8_t *, mcontext_t *, uint64_t)
 {
-    (void)code, (void)machine, (void)size;
 }

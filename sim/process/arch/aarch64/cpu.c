@@ -47,9 +47,8 @@ void arch_cpu_begin(uint64_t set)
     REAL(SYS_prctl, PR_PAC_SET_ENABLED_KEYS, ALL_KEYS, 0);
 }
 
-bool arch_cpu_traps(const uint8_t *query)
+bool arch_cpu_traps(const uint8_t *)
 {
-    (void)query;
     return false;
 }
 
@@ -79,7 +78,7 @@ bool arch_cpu_answer(mcontext_t *machine, const siginfo_t *info)
     return true;
 }
 
-void arch_cpu_describe(char text[ARCH_CPUINFO_BYTES], uint32_t index, uint32_t count)
+void arch_cpu_describe(char text[ARCH_CPUINFO_BYTES], uint32_t index, uint32_t)
 {
     static const char *const names[] = {
         "fp",      "asimd", "evtstrm", "aes",   "pmull",    "sha1",   "sha2", "crc32",
@@ -88,7 +87,6 @@ void arch_cpu_describe(char text[ARCH_CPUINFO_BYTES], uint32_t index, uint32_t c
         "dit",     "uscat", "ilrcpc",  "flagm", "ssbs",     "sb"};
     uint32_t unit = 1;
     char *at = stpcpy(text, "processor\t: ");
-    (void)count;
     while (index / unit >= 10) {
         unit *= 10;
     }

@@ -102,9 +102,8 @@ void debug_set_instruction_pointer(struct debug_registers *registers, uint64_t a
 }
 
 /* Only a tracer can make an arm64 process step. */
-bool debug_steps_itself(const struct debug_registers *registers)
+bool debug_steps_itself(const struct debug_registers *)
 {
-    (void)registers;
     return false;
 }
 
@@ -181,13 +180,12 @@ bool debug_watch(pid_t pid, const struct debug_watchpoint *watchpoints)
 
 /* The CPU may report any address that the instruction accesses, so the nearest watchpoint counts.
  */
-uint32_t debug_take_watch_hit(pid_t pid, const siginfo_t *info,
+uint32_t debug_take_watch_hit(pid_t, const siginfo_t *info,
                               const struct debug_watchpoint *watchpoints)
 {
     const uint64_t address = (uintptr_t)info->si_addr;
     uint32_t hit = DEBUG_WATCHPOINTS;
     uint64_t nearest = UINT64_MAX;
-    (void)pid;
     for (uint32_t i = 0; i < DEBUG_WATCHPOINTS && info->si_code == TRAP_HWBKPT; i++) {
         const uint64_t first = watchpoints[i].address;
         const uint64_t last = first + watchpoints[i].size - 1;

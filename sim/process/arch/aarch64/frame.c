@@ -91,9 +91,8 @@ void arch_move_handler(arch_handler *handler, const siginfo_t *info, const ucont
 }
 
 /* A jump needs a free register, and `svc` leaves none. */
-void arch_return_quickly(const ucontext_t *context)
+void arch_return_quickly(const ucontext_t *)
 {
-    (void)context;
 }
 
 /* Sanitizers and runtimes read from the syndrome whether an access was a write. */

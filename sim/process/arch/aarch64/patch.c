@@ -5,12 +5,10 @@
 
 bool (*arch_patched_call)(long number, const struct syscall_args *args, long *result);
 
-void arch_patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count)
+void arch_patch_add_object(uintptr_t, const Elf64_Phdr *, size_t)
 {
-    (void)base, (void)headers, (void)count;
 }
 
-void arch_patch(const ucontext_t *context)
+void arch_patch(const ucontext_t *)
 {
-    (void)context;
 }

@@ -50,10 +50,9 @@ static void decode_called(const void *saved, struct user_regs_struct *general)
 }
 
 /* The first record of a context has the floating-point registers. */
-void registers_decode(const struct shm_entry *entry, const void *saved, uint64_t thread_pointer,
+void registers_decode(const struct shm_entry *entry, const void *saved, uint64_t,
                       struct registers *registers)
 {
-    (void)thread_pointer;
     *registers = (struct registers){.floating_address = 0};
     switch ((enum shm_entry_kind)entry->kind) {
     case ENTRY_NONE:

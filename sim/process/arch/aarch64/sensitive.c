@@ -85,11 +85,9 @@ static bool is_literal_of(struct arch_code code, size_t at, struct arch_function
 
 /* musl and assembly code often have no unwind tables. Their neighbors then show what they are. */
 enum arch_certainty arch_prove_sensitive(struct arch_code code, size_t at,
-                                         struct arch_function function,
-                                         struct arch_constants constants)
+                                         struct arch_function function, struct arch_constants)
 {
     uint32_t typical = 0;
-    (void)constants;
     if (function.start < function.end) {
         return is_literal_of(code, at, function) ? CERTAINTY_NONE : CERTAINTY_PROVEN;
     }
@@ -126,7 +124,6 @@ void arch_replace_sensitive(uint8_t *instruction)
 }
 
 /* Runtimes for arm64 take the CPU's features from the auxiliary vector, and generate no queries. */
-void arch_replace_generated(uint8_t *bytes, size_t size, size_t entry)
+void arch_replace_generated(uint8_t *, size_t, size_t)
 {
-    (void)bytes, (void)size, (void)entry;
 }

@@ -13,16 +13,14 @@
 static bool is_stepping;
 static uint64_t exclusive; /* any interruption may clear it, as it clears the CPU's monitor */
 
-void arch_set_stepping(mcontext_t *machine, bool is_on)
+void arch_set_stepping(mcontext_t *, bool is_on)
 {
-    (void)machine;
     is_stepping = is_on;
     exclusive = 0;
 }
 
-bool arch_is_stepping(const mcontext_t *machine)
+bool arch_is_stepping(const mcontext_t *)
 {
-    (void)machine;
     return is_stepping;
 }
 

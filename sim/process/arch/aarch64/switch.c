@@ -23,9 +23,8 @@ __asm__(".pushsection .text\n"
         "    preserved ldp, sp; add sp, sp, 176; mov w0, w2; ret\n"
         ".popsection");
 
-void arch_begin(const Elf64_auxv_t *vector)
+void arch_begin(const Elf64_auxv_t *)
 {
-    (void)vector;
 }
 
 struct arch_bases arch_get_bases(void)

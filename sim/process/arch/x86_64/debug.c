@@ -111,9 +111,8 @@ uint64_t debug_stack_pointer(const struct debug_registers *registers)
     return registers->general.rsp;
 }
 
-uint64_t debug_locate_tls(const struct debug_registers *registers, bool is_musl)
+uint64_t debug_locate_tls(const struct debug_registers *registers, bool)
 {
-    (void)is_musl;
     return registers->thread_pointer + sizeof(uint64_t);
 }
 
@@ -183,10 +182,8 @@ bool debug_watch(pid_t pid, const struct debug_watchpoint *watchpoints)
     return is_set;
 }
 
-uint32_t debug_take_watch_hit(pid_t pid, const siginfo_t *info,
-                              const struct debug_watchpoint *watchpoints)
+uint32_t debug_take_watch_hit(pid_t pid, const siginfo_t *, const struct debug_watchpoint *)
 {
-    (void)info, (void)watchpoints;
     const long status = ptrace(PTRACE_PEEKUSER, pid, offset_of(STATUS_REGISTER), NULL);
     const long hits = status == -1 ? 0 : status & ((1 << DEBUG_WATCHPOINTS) - 1);
     if (hits == 0) {

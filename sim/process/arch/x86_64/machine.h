@@ -129,9 +129,8 @@ static inline void arch_redirect(mcontext_t *machine, void (*function)(void), ui
 }
 
 /* The CPU keeps its caches coherent. */
-static inline void arch_publish_code(const void *code, size_t size)
+static inline void arch_publish_code(const void *, size_t)
 {
-    (void)code, (void)size;
 }
 
 [[noreturn]] static inline void arch_enter_program(void *stack, uint64_t entry)

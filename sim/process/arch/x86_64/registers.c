@@ -143,9 +143,8 @@ uint64_t registers_stack_pointer(const struct registers *registers)
     return registers->general.rsp;
 }
 
-uint64_t registers_link(const struct registers *registers)
+uint64_t registers_link(const struct registers *)
 {
-    (void)registers;
     return 0;
 }
 

@@ -116,9 +116,8 @@ bool arch_is_stepping(const mcontext_t *machine)
     return (machine->gregs[REG_EFL] & TRAP_FLAG) != 0;
 }
 
-bool arch_take_step(mcontext_t *machine)
+bool arch_take_step(mcontext_t *)
 {
-    (void)machine;
     return false;
 }
 

@@ -34,10 +34,9 @@ static void enable(void)
     }
 }
 
-static void on_fault(int number, siginfo_t *info, void *context)
+static void on_fault(int number, siginfo_t *info, void *)
 {
     const int saved_errno = errno;
-    (void)context;
     enable();
     if (info->si_code <= 0) { /* a process sent it, so it does not repeat */
         (void)raise(number);

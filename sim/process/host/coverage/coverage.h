@@ -15,9 +15,9 @@
 
 /* Replaces the directory, unless it has other content. Runs are measured from now on, also those of
  * new workers. */
-bool coverage_begin(const char *directory, struct err *err);
+[[nodiscard]] bool coverage_begin(const char *directory, struct err *err);
 /* Stops measuring, writes the reports, and adds some lines to the summary. */
-bool coverage_end(struct text *summary, struct err *err);
+[[nodiscard]] bool coverage_end(struct text *summary, struct err *err);
 /* The absolute path of the directory. NULL: nothing is measured. */
 const char *coverage_directory(void);
 

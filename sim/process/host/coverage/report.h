@@ -8,6 +8,7 @@
 #include "sim/base/text.h"
 
 /* Adds some lines about the directory to `summary`. */
-bool coverage_report_write(const char *directory, struct text *summary, struct err *err);
+[[nodiscard]] bool coverage_report_write(const char *directory, struct text *summary,
+                                         struct err *err);
 
 #endif

@@ -643,9 +643,8 @@ static void on_process_exit(struct sq_env *env)
     }
 }
 
-static void wake(struct sq_env *env, void *unused)
+static void wake(struct sq_env *env, void *)
 {
-    (void)unused;
     if (process_of(env)->streams->has_due_clients) {
         tcp_client_release_due(process_of(env));
     }

@@ -30,12 +30,10 @@ struct unwinder {
 
 /* ----------------------------------------------------------------------------------- callbacks */
 
-static int find_elf(Dwfl_Module *handle, void **user, const char *name, Dwarf_Addr start,
-                    char **path, Elf **elf)
+static int find_elf(Dwfl_Module *, void **user, const char *, Dwarf_Addr start, char **, Elf **elf)
 {
     const struct unwinder *unwinder = *user;
     const struct module *module = modules_find(&unwinder->modules, start);
-    (void)handle, (void)name, (void)path;
     *elf = elfutils.elf_memory(module->data, module->size);
     return -1;
 }
@@ -58,15 +56,14 @@ static int open_in_image(const struct pack *image, const char *path)
 
 /* Finds a separate debug file by its build ID. libdw calls this also for the file that dwz(1) has
  * split off, with a name and no checksum, and then finds that file itself. */
-static int find_debug_file(Dwfl_Module *handle, void **user, const char *name, Dwarf_Addr start,
-                           const char *path, const char *link, GElf_Word checksum, char **found)
+static int find_debug_file(Dwfl_Module *handle, void **user, const char *, Dwarf_Addr, const char *,
+                           const char *link, GElf_Word checksum, char **)
 {
     const struct unwinder *unwinder = *user;
     const unsigned char *id = NULL;
     GElf_Addr address = 0;
     char wanted[64 + 2 * BUILD_ID_MAX];
     const int size = elfutils.dwfl_module_build_id(handle, &id, &address);
-    (void)name, (void)start, (void)path, (void)found;
     if ((link != NULL && checksum == 0) || size < 2 || size > BUILD_ID_MAX) {
         return -1;
     }
@@ -79,18 +76,16 @@ static int find_debug_file(Dwfl_Module *handle, void **user, const char *name, D
     return file >= 0 ? file : open(wanted, O_RDONLY | O_CLOEXEC);
 }
 
-static pid_t next_thread(Dwfl *session, void *user, void **thread)
+static pid_t next_thread(Dwfl *, void *user, void **thread)
 {
-    (void)session;
     const bool is_first = *thread == NULL;
     *thread = user;
     return is_first ? 1 : 0;
 }
 
-static bool read_word(Dwfl *session, Dwarf_Addr address, Dwarf_Word *word, void *user)
+static bool read_word(Dwfl *, Dwarf_Addr address, Dwarf_Word *word, void *user)
 {
     const struct unwinder *unwinder = user;
-    (void)session;
     return threads_read(unwinder->threads, address, word, sizeof(*word)) == sizeof(*word);
 }
 

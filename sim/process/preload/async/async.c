@@ -486,9 +486,8 @@ static bool is_unstarted_write(const struct async_request *request)
     return request->state == ASYNC_WAITING && is_disk_write(request);
 }
 
-static bool is_any(const struct async_request *request)
+static bool is_any(const struct async_request *)
 {
-    (void)request;
     return true;
 }
 

@@ -36,9 +36,8 @@ long sys_arch_prctl(const long *arg)
 
 #else
 
-long sys_arch_prctl(const long *arg)
+long sys_arch_prctl(const long *)
 {
-    (void)arg;
     return -ENOSYS;
 }
 

@@ -158,15 +158,13 @@ static long set_file_id(struct shm_ids *ids, uint32_t id)
     return old;
 }
 
-long sys_getuid(const long *arg)
+long sys_getuid(const long *)
 {
-    (void)arg;
     return own_user()->users.real;
 }
 
-long sys_geteuid(const long *arg)
+long sys_geteuid(const long *)
 {
-    (void)arg;
     return own_user()->users.effective;
 }
 
@@ -195,15 +193,13 @@ long sys_setfsuid(const long *arg)
     return set_file_id(&own_user()->users, (uint32_t)arg[0]);
 }
 
-long sys_getgid(const long *arg)
+long sys_getgid(const long *)
 {
-    (void)arg;
     return own_user()->groups.real;
 }
 
-long sys_getegid(const long *arg)
+long sys_getegid(const long *)
 {
-    (void)arg;
     return own_user()->groups.effective;
 }
 

@@ -20,9 +20,8 @@
 #define ZERO_MINOR   5
 #define RANDOM_MINOR 9
 
-static long read_nothing(struct shm_description *description, const struct fd_io *io)
+static long read_nothing(struct shm_description *, const struct fd_io *)
 {
-    (void)description, (void)io;
     return 0;
 }
 
@@ -41,9 +40,8 @@ static long read_endless(struct shm_description *description, const struct fd_io
     return (long)io->size;
 }
 
-static long discard(struct shm_description *description, const struct fd_io *io)
+static long discard(struct shm_description *, const struct fd_io *io)
 {
-    (void)description;
     return (long)io->size;
 }
 
@@ -86,9 +84,8 @@ static long write_records(struct shm_description *description, const struct fd_i
     return (long)io->size;
 }
 
-static uint32_t always_ready(struct shm_description *description)
+static uint32_t always_ready(struct shm_description *)
 {
-    (void)description;
     return POLLIN | POLLRDNORM | POLLOUT | POLLWRNORM;
 }
 

@@ -110,9 +110,8 @@ long fd_stat(struct shm_description *description, struct stat *status)
     return ops->stat != NULL ? ops->stat(description, status) : 0;
 }
 
-long fd_seek_nowhere(struct shm_description *description, int64_t offset, int whence)
+long fd_seek_nowhere(struct shm_description *, int64_t, int)
 {
-    (void)description, (void)offset, (void)whence;
     return 0;
 }
 

@@ -6,9 +6,8 @@
 #include <linux/seccomp.h>
 #include <sys/prctl.h>
 
-long sys_getpid(const long *arg)
+long sys_getpid(const long *)
 {
-    (void)arg;
     return own_process()->pid;
 }
 
@@ -19,15 +18,13 @@ int32_t task_parent_pid(const struct shm_process *process)
     return parent != SHM_PROCESSES ? shm->process[parent].pid : shm->has_image ? 0 : INIT_PID;
 }
 
-long sys_getppid(const long *arg)
+long sys_getppid(const long *)
 {
-    (void)arg;
     return task_parent_pid(own_process());
 }
 
-long sys_gettid(const long *arg)
+long sys_gettid(const long *)
 {
-    (void)arg;
     return thread_self()->tid;
 }
 
@@ -52,9 +49,8 @@ long sys_getpgid(const long *arg)
                                      : -ESRCH;
 }
 
-long sys_getpgrp(const long *arg)
+long sys_getpgrp(const long *)
 {
-    (void)arg;
     return own_process()->group;
 }
 
@@ -91,10 +87,9 @@ long sys_setpgid(const long *arg)
     return 0;
 }
 
-long sys_setsid(const long *arg)
+long sys_setsid(const long *)
 {
     struct shm_process *process = own_process();
-    (void)arg;
     /* A process that squall starts leads a group only so that kill(0, ...) reaches no other. */
     const bool may_lead = process->is_launched != 0 && process->session != process->pid;
     if (member_of(process->pid) != NULL && !may_lead) {

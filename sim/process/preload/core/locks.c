@@ -123,10 +123,8 @@ void locks_on_timeout(int64_t waited_ns)
 
 /* ------------------------------------------------------------------------------- measured time */
 
-static long pay(long number, const struct syscall_args *args)
+static long pay(long, const struct syscall_args *)
 {
-    (void)number;
-    (void)args;
     shm->running = 0;
     thread_self()->entry = (struct shm_entry){ENTRY_CALLED, ENTRY_NO_CALL, arch_call_stack};
     private_self()->context = NULL; /* this call has overwritten it */

@@ -76,9 +76,8 @@ static void prepare_code(const struct elf_image *image, long file)
     REAL(SYS_close, file);
 }
 
-static long interpose_linker(const long *arg)
+static long interpose_linker(const long *)
 {
-    (void)arg;
     interpose_library(RESIDENT->linker.base);
     return 0;
 }

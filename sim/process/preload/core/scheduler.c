@@ -289,9 +289,8 @@ void scheduler_preempt(void)
     }
 }
 
-long sys_yield(const long *arg)
+long sys_yield(const long *)
 {
-    (void)arg;
     thread_self()->was_woken = 0;
     idle(false);
     return 0;

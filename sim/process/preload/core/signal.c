@@ -356,9 +356,8 @@ uint32_t signal_changes(void)
     return own_process()->signals_sent;
 }
 
-long sys_pause(const long *arg)
+long sys_pause(const long *)
 {
-    (void)arg;
     return scheduler_sleep(SHM_NEVER);
 }
 

@@ -90,12 +90,11 @@ bool signal_push_frame(ucontext_t *context, const siginfo_t *info, uint64_t mask
 }
 
 /* The kernel loads the floating-point state from the program's frame when the trap returns. */
-long sys_sigreturn(const long *arg)
+long sys_sigreturn(const long *)
 {
     ucontext_t *context = private_self()->context;
     SHM_ASSERT(context != NULL);
     const struct arch_context saved = *arch_saved_context(context);
-    (void)arg;
     context->uc_mcontext = saved.machine;
     set_stack(context, saved.stack);
     signal_set_mask(saved.mask);

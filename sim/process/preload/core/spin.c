@@ -321,10 +321,9 @@ static void end_phase(ucontext_t *context)
 }
 
 /* Only a debugger can make the thread leave a proven loop. */
-void spin_on_step(int signal, siginfo_t *info, void *context)
+void spin_on_step(int, siginfo_t *, void *context)
 {
     ucontext_t *own = context;
-    (void)signal, (void)info;
     probe.count++;
     if (probe.phase == PHASE_TRACE) {
         (void)try_record(own);

@@ -45,16 +45,14 @@ long sys_mincore(const long *arg)
 }
 
 /* The CPU has no memory protection keys. */
-long sys_pkey(const long *arg)
+long sys_pkey(const long *)
 {
-    (void)arg;
     return shm->call == SYS_pkey_alloc ? -ENOSPC : -EINVAL;
 }
 
 /* libc probes for it in every static program, so the failure is not reported. */
-long sys_rseq(const long *arg)
+long sys_rseq(const long *)
 {
-    (void)arg;
     return -ENOSYS;
 }
 

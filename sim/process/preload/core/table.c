@@ -27,19 +27,17 @@
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 
-static long ignore(const long *arg)
+static long ignore(const long *)
 {
-    (void)arg;
     return 0;
 }
 
-static long refuse(const long *arg)
+static long refuse(const long *)
 {
     static const uint8_t errors[SYSCALL_COUNT] = {
 #define REFUSED(name, error, note) [SYS_##name] = (error),
 #include "sim/process/shm/syscalls.def"
     };
-    (void)arg;
     return outbox_refuse(REFUSAL_UNSUPPORTED, "", errors[shm->call]);
 }
 

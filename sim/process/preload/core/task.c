@@ -305,15 +305,13 @@ long sys_clone3(const long *arg)
     return request.set_tid_size != 0 ? -EPERM : create(&request);
 }
 
-long sys_fork(const long *arg)
+long sys_fork(const long *)
 {
-    (void)arg;
     return create(&(struct clone_args){.exit_signal = SIGCHLD});
 }
 
-long sys_vfork(const long *arg)
+long sys_vfork(const long *)
 {
-    (void)arg;
     return create(&(struct clone_args){.flags = CLONE_VM | CLONE_VFORK, .exit_signal = SIGCHLD});
 }
 

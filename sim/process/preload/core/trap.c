@@ -197,13 +197,12 @@ static void die_of_outside_signal(void)
     REAL(SYS_kill, REAL(SYS_getpid), SIGKILL);
 }
 
-static void on_trap(int signal, siginfo_t *info, void *argument)
+static void on_trap(int, siginfo_t *info, void *argument)
 {
     ucontext_t *context = argument;
     mcontext_t *machine = &context->uc_mcontext;
     const long number = arch_call_number(info);
     const struct syscall_args args = arch_call_args(machine);
-    (void)signal;
     if (info->si_code != SI_SECCOMP) {
         die_of_outside_signal();
     }
@@ -260,11 +259,10 @@ static void halt(const ucontext_t *context)
 }
 
 /* Handles SHM_SAMPLE_SIGNAL, which can arrive at any instruction, and after the turn has moved. */
-static void on_sample(int signal, siginfo_t *info, void *argument)
+static void on_sample(int, siginfo_t *info, void *argument)
 {
     ucontext_t *context = argument;
     const uint32_t running = shm != NULL ? shm->running : 0;
-    (void)signal;
     preempt_on_signal(info);
     if (shm != NULL && __atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) == HALT_ASKED) {
         halt(context);
@@ -327,10 +325,9 @@ static void report_copied_breakpoint(const siginfo_t *info, const ucontext_t *co
     }
 }
 
-static void on_fault(int signal, siginfo_t *info, void *argument)
+static void on_fault(int, siginfo_t *info, void *argument)
 {
     ucontext_t *context = argument;
-    (void)signal;
     if (info->si_code <= 0) {
         die_of_outside_signal();
     }

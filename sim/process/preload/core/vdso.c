@@ -18,9 +18,8 @@ ARCH_ALIGNS_STACK static long vdso_gettimeofday(long result, long zone)
     return syscall_dispatch(SYS_gettimeofday, &(struct syscall_args){{result, zone}});
 }
 
-ARCH_ALIGNS_STACK static long vdso_time(long result, long unused)
+ARCH_ALIGNS_STACK static long vdso_time(long result, long)
 {
-    (void)unused;
     return syscall_dispatch(SYS_time, &(struct syscall_args){{result}});
 }
 

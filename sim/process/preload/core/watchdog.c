@@ -60,10 +60,9 @@ static void close_watchdog(struct shm_description *description)
     }
 }
 
-static long write_watchdog(struct shm_description *description, const struct fd_io *io)
+static long write_watchdog(struct shm_description *, const struct fd_io *io)
 {
     bool has_magic = false;
-    (void)description;
     for (size_t at = 0; at < io->size && !has_magic; at++) {
         char byte = 0;
         fd_io_gather(io, at, &byte, 1);
@@ -87,14 +86,13 @@ static void set_options(int options)
     }
 }
 
-static long ioctl_watchdog(struct shm_description *description, const long *arg)
+static long ioctl_watchdog(struct shm_description *, const long *arg)
 {
     static const struct watchdog_info info = {.options = WDIOF_SETTIMEOUT | WDIOF_KEEPALIVEPING |
                                                          WDIOF_MAGICCLOSE,
                                               .identity = "Software Watchdog"};
     struct watchdog_device *device = &shm->watchdog;
     int *value = POINTER(int, arg[2]);
-    (void)description;
     switch ((uint32_t)arg[1]) {
     case WDIOC_GETSUPPORT:
         *POINTER(struct watchdog_info, arg[2]) = info;

@@ -436,9 +436,8 @@ long sys_fdatasync(const long *arg)
     return sync_file(arg, O_DSYNC);
 }
 
-long sys_sync(const long *arg)
+long sys_sync(const long *)
 {
-    (void)arg;
     file_call(&(struct fs_call){.op = FS_SYNC_ALL});
     return 0;
 }

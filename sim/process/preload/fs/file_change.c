@@ -138,9 +138,8 @@ long sys_link(const long *arg)
 
 /* -------------------------------------------------------------------------------- Unix sockets */
 
-long file_refuse_socket(struct path *path, const struct fs_call *call)
+long file_refuse_socket(struct path *, const struct fs_call *)
 {
-    (void)path, (void)call;
     return -EXDEV;
 }
 

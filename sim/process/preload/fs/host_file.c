@@ -303,10 +303,9 @@ static long readlink_host(struct path *path, const struct fs_call *call)
 }
 
 /* The host's kernel keeps this working directory. */
-static long enter_host(struct path *path, const struct fs_call *call)
+static long enter_host(struct path *path, const struct fs_call *)
 {
     char room[FS_PATH_SIZE];
-    (void)call;
     if (path->text != NULL) {
         host_root_input(path->text, false);
     }

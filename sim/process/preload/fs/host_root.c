@@ -11,9 +11,8 @@
 
 static_assert(ROOTED_PATH_SIZE == FS_PATH_SIZE, "a result fits a caller's buffer");
 
-static long read_link(void *context, const char *path, char *target, size_t size)
+static long read_link(void *, const char *path, char *target, size_t size)
 {
-    (void)context;
     return REAL(SYS_readlinkat, AT_FDCWD, ARG(path), ARG(target), (long)size);
 }
 

@@ -117,9 +117,8 @@ long sys_inotify_init1(const long *arg)
     return file;
 }
 
-long sys_inotify_init(const long *arg)
+long sys_inotify_init(const long *)
 {
-    (void)arg;
     return sys_inotify_init1((const long[]){0});
 }
 

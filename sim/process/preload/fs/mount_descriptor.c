@@ -102,10 +102,9 @@ static long access_descriptor(struct path *path, const struct fs_call *call)
     return path->description != NULL ? check_pipe(path, call->mode) : 0;
 }
 
-static long enter_descriptor(struct path *path, const struct fs_call *call)
+static long enter_descriptor(struct path *path, const struct fs_call *)
 {
     struct stat status;
-    (void)call;
     if (fd_stat(description_of(path), &status) != 0 || !S_ISDIR(status.st_mode)) {
         return -ENOTDIR;
     }
@@ -113,9 +112,8 @@ static long enter_descriptor(struct path *path, const struct fs_call *call)
     return 0;
 }
 
-static long refuse_load(struct path *path, const struct fs_call *call)
+static long refuse_load(struct path *, const struct fs_call *)
 {
-    (void)path, (void)call;
     return -EACCES;
 }
 

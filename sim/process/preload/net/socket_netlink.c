@@ -443,16 +443,13 @@ long netlink_set_option(struct shm_socket *socket, int name, struct iovec value)
     return 0;
 }
 
-static long listen_netlink(struct shm_socket *socket)
+static long listen_netlink(struct shm_socket *)
 {
-    (void)socket;
     return -EOPNOTSUPP;
 }
 
-static long connect_netlink(struct shm_socket *socket, const struct socket_address *address,
-                            int64_t until_ns)
+static long connect_netlink(struct shm_socket *, const struct socket_address *address, int64_t)
 {
-    (void)socket, (void)until_ns;
     return is_valid(address) ? 0 : -EINVAL;
 }
 
@@ -465,9 +462,8 @@ static long name_netlink(const struct shm_socket *socket, bool of_peer,
     return 0;
 }
 
-static long shutdown_netlink(struct shm_socket *socket, int how)
+static long shutdown_netlink(struct shm_socket *socket, int)
 {
-    (void)how;
     return listen_netlink(socket);
 }
 

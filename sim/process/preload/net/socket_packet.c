@@ -55,16 +55,13 @@ static long bind_packet(struct shm_socket *socket, const struct socket_address *
     return error;
 }
 
-static long connect_packet(struct shm_socket *socket, const struct socket_address *address,
-                           int64_t until_ns)
+static long connect_packet(struct shm_socket *, const struct socket_address *, int64_t)
 {
-    (void)socket, (void)address, (void)until_ns;
     return -EOPNOTSUPP;
 }
 
-static long shutdown_packet(struct shm_socket *socket, int how)
+static long shutdown_packet(struct shm_socket *, int)
 {
-    (void)socket, (void)how;
     return -EOPNOTSUPP;
 }
 

@@ -40,9 +40,8 @@ static bool ensure_port(struct shm_socket *socket)
     return socket->inet.is_port_bound;
 }
 
-long datagram_listen(struct shm_socket *socket)
+long datagram_listen(struct shm_socket *)
 {
-    (void)socket;
     return -EOPNOTSUPP;
 }
 
@@ -88,10 +87,8 @@ static long find_peer(struct shm_socket *socket, const struct socket_address *to
 }
 
 /* It sends nothing, so any address is allowed. Programs use it to learn their own address. */
-static long connect_udp(struct shm_socket *socket, const struct socket_address *to,
-                        int64_t until_ns)
+static long connect_udp(struct shm_socket *socket, const struct socket_address *to, int64_t)
 {
-    (void)until_ns;
     struct shm_inet *inet = &socket->inet;
     struct shm_endpoint peer = {.port = 0};
     if (to->size < sizeof(to->family)) {

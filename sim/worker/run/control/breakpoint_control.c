@@ -23,12 +23,10 @@ struct control {
     bool is_whole;
 };
 
-static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
-                      const char *text)
+static void on_always(void *context, sq_node, sq_time, uint64_t, const char *, const char *)
 {
     struct control *control = context;
     const struct signature *signature = control->world->signature;
-    (void)node, (void)time, (void)event, (void)name, (void)text;
     control->has_failed |=
         signature != NULL && strcmp(signature->text, control->failure->signature.text) == 0;
 }
