@@ -11,7 +11,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
 cat >long.yaml <<'EOF'
-squall: 1
+squall: 2
 name: long
 time: {warmup: 100ms, limit: 1s}
 system: {model: server, nodes: 1}

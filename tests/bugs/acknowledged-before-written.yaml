@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: acknowledged-before-written
 description: >
   Planted: the writer of the log tells raft that entries are on the disk, and writes them afterwards. Nothing goes wrong

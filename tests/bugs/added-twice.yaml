@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: added-twice
 description: >
   Planted: what a node has added to a counter so far is gossiped beside what it had added before, and not instead of it.

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: all-means-one
 description: >
   Planted: with `acks: all` a primary waits for the backup that has most instead of the one that has least. When the

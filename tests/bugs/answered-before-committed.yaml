@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: answered-before-committed
 description: >
   Planted: the leader answers an update when it has the request, not when it is committed. A leader that is cut off from

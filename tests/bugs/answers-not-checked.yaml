@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: answers-not-checked
 description: >
   Planted: a node takes what it is answered for what it asked for, without a look at the name. One provider lies, and

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: applied-on-arrival
 description: >
   Planted: the leader's database has a transaction when it arrives, and not only when it is committed. A leader that is cut off goes on

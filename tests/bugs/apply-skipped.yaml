@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: apply-skipped
 description: >
   Planted: commands that are committed while a node writes a snapshot are not applied there. Disks are not equally fast,

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: bank-apart
 description: >
   Planted: as in steps-apart, a transfer is two commits. Who reads all accounts between them misses the sum.

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: causes-forgotten
 description: >
   Planted: a node does not say which facts it knew when it wrote another one. What was replaced stands beside what replaced it.

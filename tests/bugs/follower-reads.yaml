@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: follower-reads
 description: >
   Planted: any node answers a read from its own state. Followers learn of a commit one message later than the leader.

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: journal-not-synced
 description: >
   Planted: the file system under SQLite does not sync the rollback journal. After a power loss in the middle of a commit

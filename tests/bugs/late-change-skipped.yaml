@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: late-change-skipped
 description: >
   Planted: a change that comes to a node behind a later one of its key is in the log, and not in the view.

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: leader-overwrites
 description: >
   Planted: a leader whose last entry is still on its way to the disk takes it back and writes the new one in its place.

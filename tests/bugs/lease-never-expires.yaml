@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: lease-never-expires
 description: >
   Planted: a leader that once had a lease keeps it for its whole term, however long ago a majority answered. It stalls

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: left-behind
 description: >
   Planted: a node that comes back gives its number one too high, so the leader never learns what it has and sends it nothing

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: loaded-payload-of-another
 description: >
   Planted: at boot the payload of the entry before is copied into memory where an entry of the same size follows. The

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: log-not-synced
 description: >
   Planted: store_append forgets the sync. As long as the machines run nobody notices; when all lose power at once, what

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: log-not-truncated
 description: >
   Planted: a follower whose entries conflict with the leader's forgets to cut them off its file and writes the new ones
@@ -12,7 +12,7 @@ load:
 faults:
   - {name: split, kind: NetworkChaos, action: partition, mode: one, selector: {role: leader}, every: {mean: 2s, distribution: exponential}, duration: 800ms, between: [2s, 10s]}
   - {name: crashes, kind: NodeChaos, action: kill, mode: one, every: {mean: 300ms, distribution: exponential}, duration: 50ms, between: [2s, 10s]}
-  - {name: lull, kind: LoadChaos, factor: 0%, every: 1s, duration: 700ms, between: [2s, 10s]}
+  - {name: lull, kind: LoadChaos, factor: 0%, every: 1s, duration: 700ms, between: [2s, 10s], everyFrom: end}
 checks:
   - always: {invariant: raft.log-matching}
 expect: {violated: [raft.log-matching]}

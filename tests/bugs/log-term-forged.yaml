@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: log-term-forged
 description: >
   Planted: a request for votes carries the candidate's term where the term of its last entry belongs, so every log looks

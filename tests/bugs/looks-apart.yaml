@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: looks-apart
 description: >
   Planted: BEGIN is missing before the reads of a transaction that only reads. Each SELECT sees the newest commit, so a

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: lost-counter
 description: >
   Planted: as in wal-not-synced, a power loss takes commits back. What was added is gone from the sum.

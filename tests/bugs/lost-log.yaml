@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: lost-log
 description: >
   Planted: as in wal-not-synced, a power loss takes commits back. A record that was acknowledged is gone, and the next one gets its offset.

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: lost-queue
 description: >
   Planted: as in wal-not-synced, a power loss takes commits back. An element that was acknowledged is gone before anybody took it.

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: lost-unique-ids
 description: >
   Planted: as in wal-not-synced, a power loss takes commits back. Numbers that were given out are given out again.

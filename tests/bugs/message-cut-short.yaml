@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: message-cut-short
 description: >
   Planted: the last entry of a message that is full lacks its last eight bytes. The protocol mends it, a client sees

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: money-in-between
 description: >
   Planted: each step of a transaction is committed by itself. Between two of them money has left one account and not

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: no-leader-no-writes
 description: >
   Planted: a restarted node does not start its timer. After all nodes have restarted, no leader is elected, and every

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: no-tick-after-restart
 description: >
   Planted: a node that comes back does not start its ticks. One such node is not missed; when all have been restarted

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: nobody-ticks
 description: >
   Planted: a node that comes back does not start its ticks. When all have been restarted nobody asks for an election any

@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: old-part-stays
 description: >
   Planted: what a key read as before stays in the sum of its group.
@@ -13,10 +13,14 @@ system:
       client: {target: boards, timeout: 200ms, deadline: none, retry: {preset: none}}
     - {name: boards, model: memcache, nodes: 3}
 load:
-  steady: {target: store, rate: 50/s, workload: {recordCount: 50, readProportion: 20%, updateProportion: 80%}}
+  steady: {target: store, rate: 50/s, workload: {recordCount: 50, readProportion: 20%, updateProportion: 80%, scrambled: false}, arrivals: poisson}
 faults:
   - {name: cut, kind: NetworkChaos, action: partition, mode: all, selector: {node: boards-1}, at: 5s, duration: 5s}
 checks:
   - always: {invariant: living.result-is-sum}
 expect: {violated: [living.result-is-sum]}
 seeds: 1..5
+network: {default: {transport: datagram}}
+disk: {default: {directory: strict}}
+client: {callers: 1, lateAnswers: accept}
+presets: 1

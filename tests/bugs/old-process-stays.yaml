@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: old-process-stays
 description: >
   Planted: a node started again, and others keep the people of its old process. Heartbeats of the new one keep them alive, for ever.

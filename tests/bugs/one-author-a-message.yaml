@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: one-author-a-message
 description: >
   Planted: messages are kept short, so a node tells of one author at a time what the other lacks. An answer may come before its question.

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: own-copy-foretold
 description: >
   Planted: a coordinator that is a replica itself counts its own copy when it sends the write, and once more when the

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: payloads-mixed-up
 description: >
   Planted: whoever receives entries does not move past the first payload, so the second entry of a message gets the bytes

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: refusal-counts
 description: >
   Planted: whoever asked for votes takes every answer for a yes. That goes unnoticed until two nodes are candidates of

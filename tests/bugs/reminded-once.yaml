@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: reminded-once
 description: >
   Planted: a consumer that did not take a result after a reminder is not reminded again.
@@ -13,10 +13,14 @@ system:
       client: {target: boards, timeout: 200ms, deadline: none, retry: {preset: none}}
     - {name: boards, model: memcache, nodes: 3}
 load:
-  steady: {target: store, rate: 50/s, workload: {recordCount: 50, readProportion: 20%, updateProportion: 80%}}
+  steady: {target: store, rate: 50/s, workload: {recordCount: 50, readProportion: 20%, updateProportion: 80%, scrambled: false}, arrivals: poisson}
 faults:
   - {name: cut, kind: NetworkChaos, action: partition, mode: all, selector: {node: boards-1}, at: 5s, duration: 5s}
 checks:
   - always: {invariant: living.failure-reminded}
 expect: {violated: [living.failure-reminded]}
 seeds: 1..5
+network: {default: {transport: datagram}}
+disk: {default: {directory: strict}}
+client: {callers: 1, lateAnswers: accept}
+presets: 1

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: removal-not-passed-on
 description: >
   Planted: a node hears that an element was removed, and keeps it. Whoever asks there finds it again.

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: replicas-apart
 description: >
   Planted: as in apply-skipped, replicas do not apply what is committed while they write a snapshot. They never say the

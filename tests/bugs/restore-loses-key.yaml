@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: restore-loses-key
 description: >
   Planted: a node that is filled from a snapshot loses the value of one key. The snapshot's digest was right; the digest

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: sender-one-off
 description: >
   Planted: after a restart a node takes the sender of a message for the one after it, so its answers go to the wrong

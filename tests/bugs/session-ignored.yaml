@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: session-ignored
 description: >
   Planted: the store does not look at the sequence number of a session, so an update whose answer was lost is applied

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: steps-apart
 description: >
   Planted: each step of a transaction is committed by itself, so others get between them.

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: sum-counted-once
 description: >
   Planted: where both sides of a merge hold the same number, it is taken for the result. One of two equal additions is gone.

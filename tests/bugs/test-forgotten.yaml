@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: test-forgotten
 description: >
   Planted: `test-and-set` sets and does not test. A transaction puts back what others have changed since it began.

@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: transaction-not-repeated
 description: >
   Planted: when a transaction of committed commands fails, the replica rolls it back and goes on with the next commands.

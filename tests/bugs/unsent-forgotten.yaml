@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: unsent-forgotten
 description: >
   Planted: a store that starts again takes its newest revision for what all who watch were told. What was committed just before it died
@@ -17,7 +17,7 @@ load:
     workload: {type: list-append}
 client: {retry: {maxAttempts: 1}}
 faults:
-  - {name: crash, kind: NodeChaos, action: kill, selector: {node: n1}, every: 1s, duration: 200ms}
+  - {name: crash, kind: NodeChaos, action: kill, selector: {node: n1}, every: 1s, duration: 200ms, everyFrom: end}
 checks:
   - always: {invariant: tree.watch-told}
 expect: {violated: [tree.watch-told]}

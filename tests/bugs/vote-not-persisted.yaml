@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: vote-not-persisted
 description: >
   Planted: io_set_vote answers that the vote is stored without writing it. A node that is killed between two requests

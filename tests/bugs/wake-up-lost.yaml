@@ -1,5 +1,5 @@
 extends: base/raft.yaml
-squall: 1
+squall: 2
 name: wake-up-lost
 description: >
   Planted: when the disk has finished a write and nothing else is finished yet, raft is not told until the next write

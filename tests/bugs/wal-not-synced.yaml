@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: wal-not-synced
 description: >
   Planted: the file system under SQLite does not sync the write-ahead log. COMMIT returns, the client is answered, and a

@@ -1,5 +1,5 @@
 extends: base/store.yaml
-squall: 1
+squall: 2
 name: writes-apart
 description: >
   Planted: as in looks-apart, the reads of a transaction see different commits. So one sees the second write of a client,

@@ -119,7 +119,7 @@ def short_scenarios():
     """They are too short for times.txt. The items of a server's curve or search run only a part of it, and a scenario
     with measured CPU time has other results in each run."""
     return sorted(item.source for item in suites.items('build/release')
-                  if re.match('scenario/(?!released/)|server/(?!.*-(availability|find-bugs))', item.name)
+                  if re.match('scenario/|server/(?!.*-(availability|find-bugs))', item.name)
                   and item.source.endswith('.yaml') and not item.seconds
                   and 'cpuTime' not in (ROOT / item.source).read_text())
 

@@ -313,7 +313,7 @@ finish_snapshots()
 # scenario FILE: stdin becomes a scenario; the head that all share comes first.
 scenario()
 {
-    printf 'squall: 1\nname: %s\n' "$(basename "$1" .yaml)" >"$1"
+    printf 'squall: 2\nname: %s\n' "$(basename "$1" .yaml)" >"$1"
     cat >>"$1"
 }
 
@@ -453,7 +453,7 @@ files_store()
 time: {warmup: 0s, limit: 4s}
 system: {model: ./files.so, nodes: 1}
 load:
-  steady: {rate: 50/s, workload: {recordCount: 100}}
+  steady: {rate: 50/s, arrivals: poisson, workload: {recordCount: 100}}
 faults:
   - {name: power, kind: NodeChaos, action: power-loss, at: 2s, duration: 200ms}
 checks:
@@ -487,7 +487,7 @@ scenario tiny.yaml <<'END'
 time: {warmup: 0s, limit: 2s, window: 100ms}
 system: {model: sqlite-single, nodes: 1}
 load:
-  steady: {rate: 50/s, workload: {recordCount: 20}}
+  steady: {rate: 50/s, arrivals: poisson, workload: {recordCount: 20}}
 client: {count: 4, deadline: 1s, timeout: 500ms}
 checks:
   - always: {invariant: no-lost-acked-write}
@@ -499,7 +499,7 @@ scenario echo.yaml <<'END'
 time: {warmup: 0s, limit: 3s, window: 100ms}
 system: {model: ./mine.so, nodes: 1}
 load:
-  steady: {rate: 50/s, workload: {recordCount: 20}}
+  steady: {rate: 50/s, arrivals: poisson, workload: {recordCount: 20}}
 client: {count: 4, deadline: 1s, timeout: 500ms}
 faults:
   - {name: kill, kind: NodeChaos, action: kill, mode: one, at: 1s, duration: 200ms}
@@ -511,7 +511,7 @@ scenario broken.yaml <<'END'
 time: {warmup: 0s, limit: 2s, cpuLimit: 1s, window: 100ms}
 system: {model: ./broken.so, nodes: 1, allowCalls: [pause], options: {how: segfault, key: 3}}
 load:
-  steady: {rate: 20/s, workload: {recordCount: 400, requestDistribution: uniform}}
+  steady: {rate: 20/s, arrivals: poisson, workload: {recordCount: 400, requestDistribution: uniform}}
 client: {count: 4, deadline: 1s, timeout: 500ms}
 checks:
   - always: {consistency: linearizable}
@@ -529,8 +529,8 @@ scenario lossy.yaml <<'END'
 time: {warmup: 1s, limit: 9s}
 system: {model: sqlite-single, nodes: 1, options: {journal: wal, synchronous: normal}}
 load:
-  writes: {rate: 100/s, workload: {updateProportion: 80%, recordCount: 50}}
-  reads: {rate: 10/s, workload: {updateProportion: 0%, recordCount: 50}}
+  writes: {rate: 100/s, arrivals: poisson, workload: {updateProportion: 80%, recordCount: 50}}
+  reads: {rate: 10/s, arrivals: poisson, workload: {updateProportion: 0%, recordCount: 50}}
 faults:
   - {name: kill, kind: NodeChaos, action: kill, every: {mean: 1s}, duration: 100ms}
   - {name: blackout, kind: NodeChaos, action: power-loss, at: 6s, duration: 1s}

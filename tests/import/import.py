@@ -123,7 +123,7 @@ def problems(squall: str, name: str, lines: list[str], wording: list[str]) -> It
 def encoding_problems(squall: str, name: str, content: str) -> Iterator[str]:
     """The encodings in which the file gives another scenario."""
     wanted = call(squall, 'import', name).stdout
-    for encoding in ('utf-8-sig', 'utf-16', 'utf-16-be'):
+    for encoding in ('utf-8-sig', 'utf-16'):
         with open(name, 'w', encoding=encoding, newline='\r\n') as file:
             file.write(content)
         if call(squall, 'import', name).stdout != wanted:

@@ -62,7 +62,7 @@ ask()
 }
 
 cat >machines.yaml <<'EOF'
-squall: 1
+squall: 2
 name: machines
 time: {warmup: 1s, limit: 5s}
 system: {model: sqlite-single, nodes: 1}

@@ -143,16 +143,9 @@ static void request(struct sq_env *env, const struct sq_request *request)
     env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, &reply, sizeof(reply));
 }
 
-#ifdef VERSION /* the table was shorter then */
-#define SIZE offsetof(struct sq_model, describe)
-#else
-#define VERSION SQ_ABI_VERSION
-#define SIZE    sizeof(struct sq_model)
-#endif
-
 static const struct sq_model model = {
-    .abi_version = VERSION,
-    .size = SIZE,
+    .abi_version = SQ_ABI_VERSION,
+    .size = sizeof(struct sq_model),
     .name = "files",
     .version = "1",
     .description = "a store on ordinary files",

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Shared objects that squall must refuse. By default: a table of another ABI version;
+ * Shared objects that squall must refuse. By default: a table of a later ABI version;
+ * -DOLDER: of one that is too old;
  * -DWITHOUT_SYMBOL: no entry at all; -DSHORTER: a table of another size; -DWITHOUT_BOOT: a table
  * that cannot run; -DNOTHING: an entry that gives none. */
 #include "squall.h"
@@ -19,6 +20,8 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_model model = {
 #if defined(WITHOUT_BOOT) || defined(SHORTER) || defined(WITHOUT_SYMBOL) || defined(NOTHING)
     .abi_version = SQ_ABI_VERSION,
+#elif defined(OLDER)
+    .abi_version = 17,
 #else
     .abi_version = SQ_ABI_VERSION + 41,
 #endif

@@ -99,7 +99,7 @@ def simulation(name, *command, **fields):
 
 
 def scenario_items(squall):
-    for path, stem in files('scenarios/*/*.yaml', 'tests/process/*.yaml', 'tests/released/*.yaml'):
+    for path, stem in files('scenarios/*/*.yaml', 'tests/process/*.yaml'):
         group, text = Path(path).parent.name, (ROOT / path).read_text()
         name = f'{group}/{stem}'
         if path.startswith('scenarios/'):

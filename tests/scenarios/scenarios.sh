@@ -1,7 +1,5 @@
 #!/bin/bash
 # Runs shipped scenarios with a few seeds; each one's own expectation is the test. Its summary must be readable.
-# Those of tests/released are what squall 0.1.0 shipped (commit 12339da) and never change:
-# they still have to be read, to mean the same, and to come out the same.
 #   scenarios.sh SQUALL SCENARIO...
 set -u
 cd "$(dirname "$0")/../.."
@@ -33,7 +31,7 @@ for scenario in "$@"; do
     fi
     case $scenario in
     scenarios/metastable/roblox-s*) seeds='' ;; # each seed elects somebody else
-    scenarios/metastable/* | tests/released/hotos-retries.yaml) seeds=1 ;; # four arms each
+    scenarios/metastable/*) seeds=1 ;; # four arms each
     scenarios/availability/pbs-ssd.yaml | scenarios/availability/pbs-strict.yaml) seeds=1 ;;
     scenarios/availability/decomposition-validation.yaml | scenarios/consistency/write-skew.yaml) seeds=1..2 ;;
     scenarios/availability/pbs-sweeps.yaml | scenarios/availability/election-after-crash.yaml) seeds='' ;;
@@ -47,7 +45,7 @@ for scenario in "$@"; do
     scenarios/defects/false-acknowledgement.yaml | scenarios/defects/disk-error.yaml) seeds=1..30 ;;
     scenarios/replication/redis-loses-writes.yaml | scenarios/storage/redis-appendfsync.yaml) seeds=1..4 ;;
     scenarios/merging/mergeable-types-under-faults.yaml) seeds=1..4 ;; # of seven types
-    tests/process/* | scenarios/merging/* | scenarios/defects/* | scenarios/storage/failed-fsync.yaml | scenarios/storage/every-crash*.yaml | tests/released/rack-and-power.yaml) seeds='' ;;
+    tests/process/* | scenarios/merging/* | scenarios/defects/* | scenarios/storage/failed-fsync.yaml | scenarios/storage/every-crash*.yaml) seeds='' ;;
     *) seeds=1..10 ;;
     esac
     if ! "$squall" run "$scenario" ${programs:+"$programs"} ${seeds:+--seed "$seeds"} --out "$out/$(basename "$scenario" .yaml)" \

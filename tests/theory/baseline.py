@@ -23,7 +23,7 @@ import report  # noqa: E402
 SEEDS = 100  # of each set
 RISK = 0.05  # that anything at all is called worse or better, as `squall compare --help` says
 HERE = os.path.dirname(os.path.abspath(__file__))
-PLANTED = """squall: 1
+PLANTED = """squall: 2
 name: planted
 time: {warmup: 0s, limit: 2s, window: 100ms}
 system: {model: %s, allowCalls: [pause], nodes: 1, options: {how: not, key: 3}}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How often does a decomposition agree with brute force? The scenario decomposition-holds as many small campaigns, each of
+"""How often does a decomposition agree with brute force? The scenario decomposition-validation as many small campaigns, each of
 its own seeds, for 1, 3 and 5 replicas of SQLite on libraft. Of each campaign:
 
 * plain: what clients saw against what the sum of the episodes says, at 95 %;
@@ -25,7 +25,7 @@ sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import report  # noqa: E402
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
-SCENARIO = os.path.join(ROOT, "scenarios", "availability", "decomposition-holds.yaml")
+SCENARIO = os.path.join(ROOT, "scenarios", "availability", "decomposition-validation.yaml")
 ALARM = 1e-3  # chance of a false alarm of each judgement
 ERRORS = 4  # standard errors that the mean of all campaigns may be off
 PLANTED = 5  # campaigns with another time-out

@@ -8,8 +8,8 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/lib.sh
 formatter=clang-format-22
 
-# The files of exempt.txt and the plugin headers of earlier releases are kept as they are.
-mapfile -t files < <(git ls-files -co --exclude-standard '*.c' '*.h' ':!tests/plugins/version-*' |
+# The files of exempt.txt are kept as they are.
+mapfile -t files < <(git ls-files -co --exclude-standard '*.c' '*.h' |
     grep -vxFf tests/tidy/exempt.txt | xargs ls 2>/dev/null)
 if [ "${1:-}" = fix ]; then
     exec "$formatter" -i "${files[@]}"

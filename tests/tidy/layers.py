@@ -176,7 +176,8 @@ DEATH_NAMERS = re.compile(r'sim/spec/check_kind\.h|sim/base/signature\.c|sim/hos
 # A question about the age of stored data or of a plugin: a probe of its tables, its format's number, or a release.
 AGE = re.compile(r'sqlite_(?:schema|master)|pragma_table_info\((?!t\.name)|user_version|\bRESULTS_FORMAT\b|'
                  r"""GLOB '0\.|"0\.\d+\.(?:\*|0[" ])|abi_version\s*[<>]""")
-AGE_ASKERS = ('sim/migrate/', 'analysis/check/', 'sim/worker/machine.h')  # a check reads the database under test
+# A model or a check reads the database under test.
+AGE_ASKERS = ('sim/migrate/', 'models/', 'analysis/check/', 'sim/worker/machine.h')
 QUERY = re.compile(r'\bSELECT\b|\bstruct (?:query|results)\b')
 
 

@@ -10,9 +10,8 @@
 
 static struct arena memory; /* of all processes of a history */
 
-static inline void *take_memory(struct sq_env *env, size_t size)
+static inline void *take_memory(struct sq_env *, size_t size)
 {
-    (void)env;
     size_t *block = arena_alloc_raw(&memory, size + 16);
     *block = size;
     return (char *)block + 16;
@@ -28,10 +27,8 @@ static inline void *take_more(struct sq_env *env, void *pointer, size_t size)
     return block;
 }
 
-static inline void keep_memory(struct sq_env *env, void *pointer)
+static inline void keep_memory(struct sq_env *, void *)
 {
-    (void)env;
-    (void)pointer;
 }
 
 static inline uint64_t draw(struct sq_env *env)
@@ -55,11 +52,9 @@ struct sight {
 
 static struct sight sight; /* the last */
 
-static inline void see(struct sq_env *env, enum sq_see what, uint64_t a, uint64_t b, uint64_t c,
-                       const char *text)
+static inline void see(struct sq_env *, enum sq_see what, uint64_t a, uint64_t b, uint64_t c,
+                       const char *)
 {
-    (void)env;
-    (void)text;
     if (what == SQ_SEE_STATE) {
         sight = (struct sight){a, b, c};
     }

@@ -24,9 +24,8 @@
 
 static int64_t merge_lab_blocks;
 
-static inline void *merge_lab_realloc(struct sq_env *env, void *pointer, size_t size)
+static inline void *merge_lab_realloc(struct sq_env *, void *pointer, size_t size)
 {
-    (void)env;
     merge_lab_blocks += pointer == NULL;
     void *block = realloc(pointer, size);
     ASSERT(block != NULL);
@@ -38,9 +37,8 @@ static inline void *merge_lab_alloc(struct sq_env *env, size_t size)
     return merge_lab_realloc(env, NULL, size == 0 ? 1 : size);
 }
 
-static inline void merge_lab_free(struct sq_env *env, void *pointer)
+static inline void merge_lab_free(struct sq_env *, void *pointer)
 {
-    (void)env;
     merge_lab_blocks -= pointer != NULL;
     free(pointer);
 }
@@ -50,10 +48,8 @@ static const struct sq_mem_ops merge_lab_mem = {
 
 static char merge_lab_broken[128]; /* message of the last violated invariant */
 
-static inline void merge_lab_always(struct sq_env *env, bool holds, const char *name,
-                                    const char *text)
+static inline void merge_lab_always(struct sq_env *, bool holds, const char *name, const char *text)
 {
-    (void)env;
     if (!holds) {
         snprintf(merge_lab_broken, sizeof(merge_lab_broken), "%s: %s", name, text);
     }

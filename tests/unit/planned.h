@@ -8,6 +8,7 @@
 #include "analysis/measure/threshold.h"
 #include "models/models.h"
 #include "sim/input/plan.h"
+#include "sim/migrate/migrate.h"
 #include "tests/unit/harness.h"
 
 #include <string.h>
@@ -49,6 +50,9 @@ static inline bool planned_open(struct planned *planned, const char *yaml,
     static const struct plan_options none = {0};
     struct diag diag;
     diag_init(&diag);
+    /* As stored text, it may have settings without effect. A run must cope with those too. */
+    diag.ignores_demands = true;
+    yaml = migrate_scenario(yaml, &diag.arena);
     planned->scenario = scenario_parse("test.yaml", yaml, strlen(yaml), catalog, &diag);
     bool is_fine =
         planned->scenario != NULL &&

@@ -94,10 +94,10 @@ static inline void lab_print(char *text, size_t size, const struct lab_options *
              options->rate != NULL ? options->rate : "1/s",
              options->is_poisson ? "poisson" : "uniform");
     snprintf(text, size,
-             "squall: 1\nname: lab\ntime: {warmup: 0s, limit: %.0fms}\n%s"
-             "network: {default: {latency: 0s, bandwidth: unlimited}, clients: {latency: 0s, "
-             "bandwidth: unlimited}}\nload: {all: %s}\n"
-             "client: {deadline: none, timeout: %.0fns, lateAnswers: ignore, "
+             "squall: 2\nname: lab\ntime: {warmup: 0s, limit: %.0fms}\n%s"
+             "network:\n  default: {latency: 0s, bandwidth: unlimited, transport: datagram}\n"
+             "  clients: {latency: 0s, bandwidth: unlimited}\nload: {all: %s}\n"
+             "client: {deadline: none, timeout: %.0fns, lateAnswers: ignore, callers: 1, "
              "retry: {maxAttempts: %u, backoff: none, retryOn: [timeout, overloaded]}}\n%s",
              options->limit_s * 1e3, system, options->load != NULL ? options->load : load,
              options->timeout_s > 0 ? options->timeout_s * 1e9 : 3.6e12,
@@ -118,6 +118,7 @@ static inline bool lab_run(struct lab *lab, struct lab_options options,
     lab_print(text, sizeof(text), &options);
     struct diag diag;
     diag_init(&diag);
+    diag.ignores_demands = true; /* the tests also give models options that they must refuse */
     struct plan_options plan_options = {0};
     *lab = (struct lab){0};
     lab->scenario = scenario_parse("lab.yaml", text, strlen(text), &catalog, &diag);

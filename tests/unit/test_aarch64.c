@@ -49,10 +49,9 @@ static void copy_registers(mcontext_t *to, const mcontext_t *from)
 }
 
 /* SIGUSR1 enters the instruction. Whatever follows it faults. */
-static void on_signal(int number, siginfo_t *info, void *context)
+static void on_signal(int number, siginfo_t *, void *context)
 {
     mcontext_t *machine = &((ucontext_t *)context)->uc_mcontext;
-    (void)info;
     copy_registers(number == SIGUSR1 ? &suspended : native, machine);
     copy_registers(machine, number == SIGUSR1 ? native : &suspended);
 }

@@ -20,7 +20,7 @@ static bool compile_log(const char *text, size_t size, const char *more)
     char yaml[512];
     snprintf(path, sizeof(path), "/tmp/squall-access-%ld.log", (long)getpid());
     snprintf(yaml, sizeof(yaml),
-             "squall: 1\nname: t\nsystem: {model: echo}\nload: {a: {replay: {file: %s%s}}}\n", path,
+             "squall: 2\nname: t\nsystem: {model: echo}\nload: {a: {replay: {file: %s%s}}}\n", path,
              more);
     FILE *file = fopen(path, "wb");
     ASSERT(file != NULL);

@@ -20,9 +20,8 @@ static sq_time gate_now(struct sq_env *env)
     return ((struct gate *)env)->now;
 }
 
-static void *gate_realloc(struct sq_env *env, void *pointer, size_t size)
+static void *gate_realloc(struct sq_env *, void *pointer, size_t size)
 {
-    (void)env;
     return realloc(pointer, size);
 }
 
@@ -254,11 +253,9 @@ TEST(admission, a_priority_goes_through_all_tiers)
                 20);
 }
 
-static void pass_back(struct sq_env *env, void *argument, enum sq_status status, const void *data,
-                      size_t size)
+static void pass_back(struct sq_env *env, void *argument, enum sq_status status, const void *,
+                      size_t)
 {
-    (void)size;
-    (void)data;
     env->call->reply(env, *(struct sq_reply_to *)argument, status, SQ_NODE_NONE, NULL, 0);
 }
 
@@ -275,9 +272,8 @@ static void ask_as_sheddable(struct sq_env *env, const struct sq_request *reques
                                                         .priority = SQ_PRIORITY_SHEDDABLE});
 }
 
-static enum sq_status boot(struct sq_env *env)
+static enum sq_status boot(struct sq_env *)
 {
-    (void)env;
     return SQ_OK;
 }
 

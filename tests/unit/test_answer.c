@@ -47,7 +47,7 @@ static void check_answer(const char *check, enum result result)
     const struct check_phrases *phrases = check_phrases_find(check);
     struct judged judged;
     REQUIRE(phrases != NULL);
-    REQUIRE(open_judged(&judged, "squall: 1\nname: judged\nsystem: {model: server, nodes: 1}\n"
+    REQUIRE(open_judged(&judged, "squall: 2\nname: judged\nsystem: {model: server, nodes: 1}\n"
                                  "load: {web: {rate: 10/s}}\nseeds: 1..4\n"));
     struct spec_check asked = {.word = SPEC_ALWAYS, .name = check};
     struct run_spec spec = *judged.cells[0].spec;

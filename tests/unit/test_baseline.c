@@ -9,7 +9,7 @@
 #include "tests/unit/snapshot.h"
 
 #define HEAD                                                                                       \
-    "squall: 1\nname: judged\nsystem: {model: server, nodes: 1}\n"                                 \
+    "squall: 2\nname: judged\nsystem: {model: server, nodes: 1}\n"                                 \
     "load: {web: {rate: 10/s}}\nseeds: 1..1000\n"                                                  \
     "checks: [{always: {invariant: linearizable}}, {always: {invariant: no-lost-acked-write}}]\n"
 

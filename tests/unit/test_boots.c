@@ -14,7 +14,7 @@
 #include <math.h>
 
 #define HEAD                                                                                       \
-    "squall: 1\nname: judged\nsystem: {model: server, nodes: 1}\n"                                 \
+    "squall: 2\nname: judged\nsystem: {model: server, nodes: 1}\n"                                 \
     "load: {web: {rate: 10/s}}\nseeds: 1..2000\n"
 #define SIZE      10
 #define CAMPAIGNS 300

@@ -15,6 +15,7 @@
 
 #define COUNTERS                                                                                   \
     "{executor: constant-arrival-rate, rate: 30/s, duration: 5s, client: {route: random}, "        \
+    "arrivals: poisson, "                                                                          \
     "workload: {type: counter, recordCount: 5}}"
 
 #define CUT                                                                                        \
@@ -29,9 +30,8 @@ static uint64_t counted[16]; /* by counter */
 static const char *const counters[] = {"branch.merges", "branch.conflicts", "branch.unrelated",
                                        "branch.collected", "branch.commits"};
 
-static void on_seen(void *context, const struct sq_seen *seen)
+static void on_seen(void *, const struct sq_seen *seen)
 {
-    (void)context;
     for (uint32_t i = 0; i < ARRAY_COUNT(counters); i++) {
         if (seen->what == SQ_SEE_COUNTER && strcmp(seen->text, counters[i]) == 0) {
             counted[i] += seen->a;

@@ -45,7 +45,8 @@ static double goodput(const struct bench *bench, double from_s, double to_s)
     print_groups(groups, sizeof(groups), bench);
     snprintf(load, sizeof(load),
              "{executor: constant-arrival-rate, rate: %.3f/s, arrivals: uniform, target: app, "
-             "workload: {recordCount: %u, requestDistribution: %s, readProportion: 100%%, "
+             "workload: {recordCount: %u, requestDistribution: %s, scrambled: false, "
+             "readProportion: 100%%, "
              "updateProportion: 0%%}}",
              bench->rate_per_s, bench->keys, bench->law);
     struct lab lab;

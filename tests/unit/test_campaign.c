@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-static const char text[] = "squall: 1\n"
+static const char text[] = "squall: 2\n"
                            "name: short\n"
                            "time: {warmup: 0s, limit: 1ms}\n"
                            "system: {model: scripted, nodes: 1}\n"

@@ -22,9 +22,8 @@ static void on_invoke(void *context, const struct sq_operation *operation)
     note('i');
 }
 
-static void on_complete(void *context, const struct sq_operation *operation)
+static void on_complete(void *, const struct sq_operation *operation)
 {
-    (void)context;
     note('c');
     judge->compare(judge->context, 2);
     if (operation->key == 7) {
@@ -32,25 +31,22 @@ static void on_complete(void *context, const struct sq_operation *operation)
     }
 }
 
-static void on_seen(void *context, const struct sq_seen *seen)
+static void on_seen(void *, const struct sq_seen *seen)
 {
-    (void)context;
     note('s');
     if (seen->a == 13) {
         judge->violate(judge->context, seen->time, seen->node, "thirteen");
     }
 }
 
-static void on_life(void *context, const struct sq_life_event *life)
+static void on_life(void *, const struct sq_life_event *life)
 {
-    (void)context;
     note('l');
     look_at = life->time;
 }
 
-static void on_look(void *context, const struct sq_look *look)
+static void on_look(void *, const struct sq_look *look)
 {
-    (void)context;
     note('L');
     look_at = look->time < 50 * NS_PER_S ? INT64_MAX : look->time;
 }

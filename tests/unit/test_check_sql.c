@@ -26,23 +26,20 @@ static const char *path_of(const char *name)
     return path;
 }
 
-static const char *disks_list(void *context, sq_node node, uint32_t index)
+static const char *disks_list(void *, sq_node, uint32_t index)
 {
-    (void)context, (void)node;
     return index < ARRAY_COUNT(files) ? files[index] : NULL;
 }
 
-static uint64_t disks_size(void *context, sq_node node, const char *file)
+static uint64_t disks_size(void *, sq_node, const char *file)
 {
     struct stat status;
-    (void)context, (void)node;
     return stat(path_of(file), &status) == 0 ? (uint64_t)status.st_size : UINT64_MAX;
 }
 
-static size_t disks_read(void *context, sq_node node, const char *file, uint64_t offset, void *data,
+static size_t disks_read(void *, sq_node, const char *file, uint64_t offset, void *data,
                          size_t size)
 {
-    (void)context, (void)node;
     const int opened = open(path_of(file), O_RDONLY);
     const ssize_t got = opened < 0 ? 0 : pread(opened, data, size, (off_t)offset);
     close(opened);

@@ -31,7 +31,7 @@ static void make_run(struct run_result *result, uint64_t seed)
 
 static struct results *open_runs(int64_t *cell_id)
 {
-    const struct results_scenario scenario = {"chosen", "squall: 1\n", 1};
+    const struct results_scenario scenario = {"chosen", "squall: 2\n", 1};
     const struct results_build build = {.version = "1", .compiler = "cc", .models_json = "{}"};
     struct results_cell cell = {.label = "", .replicas = 1};
     struct run_result result;
@@ -138,7 +138,7 @@ TEST(choose, runs_without_a_share_are_told)
     struct results *results = open_runs(&cell_id);
     CHECK(results_close(results, &err));
     char command[160];
-    snprintf(command, sizeof(command), "sqlite3 %s 'DROP TABLE run_share'", path);
+    snprintf(command, sizeof(command), "sqlite3 %s 'DELETE FROM run_share'", path);
     REQUIRE(system(command) == 0);
     results = results_open(path, RESULTS_READ, &err);
     REQUIRE(results != NULL);

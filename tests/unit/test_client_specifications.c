@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Presets compared with the specifications that they are named after, in full simulations. Each
- * scenario runs in format version 2, and in version 1, which keeps its documented behaviour. */
+ * scenario runs in format version 2, and as a stored scenario of version 1. */
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"

@@ -32,7 +32,7 @@ static char path[64];
 static void begin(struct bench *bench)
 {
     const struct results_scenario scenario = {
-        .name = "c", .yaml = "squall: 1\n", .schema_version = 1};
+        .name = "c", .yaml = "squall: 2\n", .schema_version = 2};
     const struct results_build build = {.version = "0.1", .compiler = "gcc", .models_json = "{}"};
     struct err err = {0};
     *bench = (struct bench){0};

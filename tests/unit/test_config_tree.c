@@ -40,9 +40,8 @@ static uint64_t seen[SEEN_COUNT]; /* sums of counters, the last value of the gau
 static uint32_t violations;
 static uint32_t resumed;
 
-static void on_seen(void *context, const struct sq_seen *what)
+static void on_seen(void *, const struct sq_seen *what)
 {
-    (void)context;
     for (uint32_t i = 0; i < SEEN_COUNT; i++) {
         if (what->text != NULL && strcmp(what->text, names[i]) == 0) {
             seen[i] = what->what == SQ_SEE_COUNTER ? seen[i] + what->a : what->a;
@@ -50,22 +49,13 @@ static void on_seen(void *context, const struct sq_seen *what)
     }
 }
 
-static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
-                      const char *text)
+static void on_always(void *, sq_node, sq_time, uint64_t, const char *name, const char *)
 {
-    (void)context;
-    (void)node;
-    (void)time;
-    (void)event;
-    (void)text;
     violations += strcmp(name, "tree.watch-told") == 0;
 }
 
-static void on_sometimes(void *context, sq_node node, sq_time time, const char *name)
+static void on_sometimes(void *, sq_node, sq_time, const char *name)
 {
-    (void)context;
-    (void)node;
-    (void)time;
     resumed += strcmp(name, "tree.watch-resumed") == 0;
 }
 

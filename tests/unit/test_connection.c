@@ -326,9 +326,8 @@ TEST(connection, a_balancer_comes_back_by_itself)
     }
 }
 
-static bool always(void *context)
+static bool always(void *)
 {
-    (void)context;
     return true;
 }
 

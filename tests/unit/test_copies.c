@@ -9,7 +9,7 @@
 #include "sim/input/scenario.h"
 #include "tests/unit/text_scenario.h"
 
-#define HEAD "squall: 1\nname: t\ntime: {warmup: 1s, limit: 5s}\n"
+#define HEAD "squall: 2\nname: t\ntime: {warmup: 1s, limit: 5s}\n"
 
 static const char *const checks[] = {"no-lost-acked-write", NULL};
 static const struct catalog catalog = {
@@ -171,12 +171,8 @@ TEST(copies, are_those_of_a_group)
 static uint32_t misled;
 static uint32_t audited;
 
-static void on_reply(struct sq_env *env, void *argument, enum sq_status status, const void *data,
-                     size_t size)
+static void on_reply(struct sq_env *env, void *, enum sq_status status, const void *, size_t)
 {
-    (void)argument;
-    (void)data;
-    (void)size;
     misled += status != SQ_OK ? 1 : 0;
     note(env, status);
 }
@@ -201,6 +197,7 @@ static void answer(struct sq_env *env, const struct sq_request *request)
 
 TEST(copies, are_asked_for_the_keys_that_they_have)
 {
+    ignores_demands = true; /* nobody calls `a`, which only shifts the numbers of the nodes */
     REQUIRE(compile("system: {groups: [{name: a, model: x, nodes: 1}, "
                     "{name: shard, model: x, nodes: 2, copies: 4}]}\n"
                     "client: {route: random, count: 3, callers: 3}\n"
@@ -212,6 +209,7 @@ TEST(copies, are_asked_for_the_keys_that_they_have)
                     "duration: 1s}\n"
                     "  - {name: dead, kind: NodeChaos, action: kill, selector: {group: shard-3}, "
                     "mode: all, at: 3s, duration: 1s}\n"));
+    ignores_demands = false;
     note_count = 0;
     misled = 0;
     audited = 0;

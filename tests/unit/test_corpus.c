@@ -127,7 +127,7 @@ TEST(corpus, a_broken_seed_is_named)
 /* ------------------------------------------------------------------------------------------- plans
  */
 
-static const char scenario[] = "squall: 1\n"
+static const char scenario[] = "squall: 2\n"
                                "name: t\n"
                                "time: {warmup: 0s, limit: 2s}\n"
                                "system: {model: sqlite-single, nodes: 1}\n"

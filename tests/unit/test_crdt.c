@@ -332,9 +332,8 @@ TEST(crdt, what_is_no_state_is_refused_and_changes_nothing)
 
 static uint64_t next_draw;
 
-static uint64_t draw_below(struct sq_env *env, uint64_t bound)
+static uint64_t draw_below(struct sq_env *, uint64_t bound)
 {
-    (void)env;
     return next_draw % bound;
 }
 

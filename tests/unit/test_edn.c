@@ -16,7 +16,7 @@ static void retell(const char *text, size_t size, struct text *out)
     struct err err = {0};
     const struct edn *record;
     text_clear(out);
-    edn_open(&reader, text, size, &err);
+    CHECK(edn_open(&reader, text, size, &err));
     while ((record = edn_next(&reader, &err)) != NULL) {
         edn_print(out, record);
         text_add(out, "\n");

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 
 static const char text[] =
-    "squall: 1\n"
+    "squall: 2\n"
     "name: episodes\n"
     "time: {warmup: 2s, limit: 10s}\n"
     "system: {model: MODEL, nodes: 5, options: {OPTIONS}}\n"

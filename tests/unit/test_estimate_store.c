@@ -19,7 +19,7 @@ static struct results *begin(int64_t *cell_id)
     snprintf(path, sizeof(path), "/tmp/squall-estimates-%ld.sqlite", (long)getpid());
     unlink(path);
     struct results *results = results_open(path, RESULTS_APPEND, &err);
-    struct results_scenario scenario = {.name = "e", .yaml = "squall: 1\n", .schema_version = 1};
+    struct results_scenario scenario = {.name = "e", .yaml = "squall: 2\n", .schema_version = 2};
     struct results_build build = {.version = "0.1", .compiler = "gcc", .models_json = "{}"};
     struct results_cell cell = {.label = "", .replicas = 3};
     CHECK(results != NULL);

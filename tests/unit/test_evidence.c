@@ -215,18 +215,15 @@ TEST(evidence, leader_stays_needs_a_leader)
 TEST(evidence, an_invariant_counts_its_own_evaluations)
 {
     static const struct sq_name names[] = {{SQ_NAME_INVARIANT, "store.sorted", "keys ascend"}};
-    for (uint32_t version = 15; version <= 16; version++) {
-        start("store.sorted");
-        f.model.abi_version = version;
-        f.model.names = names;
-        f.model.name_count = 1;
-        fixture_life(&f, 0, SQ_LIFE_BOOT);
-        f.observer->on_held(f.observer->context, 0, f.now, "store.sorted");
-        f.observer->on_held(f.observer->context, 0, f.now, "store.other");
-        f.observer->on_held(f.observer->context, 1, f.now, "store.sorted");
-        CHECK_EQUAL(fixture_finish(&f), VERDICT_PASS);
-        CHECK_TEXT(fixture_row(&f)->name, "store.sorted");
-        CHECK_EQUAL(fixture_row(&f)->comparisons, version == 15 ? 3 : 2);
-        fixture_release(&f);
-    }
+    start("store.sorted");
+    f.model.names = names;
+    f.model.name_count = 1;
+    fixture_life(&f, 0, SQ_LIFE_BOOT);
+    f.observer->on_held(f.observer->context, 0, f.now, "store.sorted");
+    f.observer->on_held(f.observer->context, 0, f.now, "store.other");
+    f.observer->on_held(f.observer->context, 1, f.now, "store.sorted");
+    CHECK_EQUAL(fixture_finish(&f), VERDICT_PASS);
+    CHECK_TEXT(fixture_row(&f)->name, "store.sorted");
+    CHECK_EQUAL(fixture_row(&f)->comparisons, 2);
+    fixture_release(&f);
 }

@@ -596,11 +596,10 @@ TEST(facts, any_text_is_read_or_refused_at_its_place)
 static uint64_t counted[3];
 static uint64_t answers[2];
 
-static void on_seen(void *context, const struct sq_seen *seen)
+static void on_seen(void *, const struct sq_seen *seen)
 {
     static const char *const counters[] = {"facts.lost", "facts.beside", "branch.merges"};
     static const char *const gauges[] = {"facts.answers-1", "facts.answers-2"};
-    (void)context;
     for (uint32_t i = 0; i < ARRAY_COUNT(counters) && seen->what == SQ_SEE_COUNTER; i++) {
         counted[i] += strcmp(seen->text, counters[i]) == 0 ? seen->a : 0;
     }

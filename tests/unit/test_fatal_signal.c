@@ -66,9 +66,8 @@ static enum sq_status boot(struct sq_env *env)
     return SQ_OK;
 }
 
-static void timer(struct sq_env *env, uint64_t tag)
+static void timer(struct sq_env *env, uint64_t)
 {
-    (void)tag;
     if (env->self == script.who && (env->incarnation == 1 || script.always)) {
         end_it(env);
     }
@@ -98,11 +97,9 @@ static struct seen {
 
 static const struct world *running;
 
-static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
+static void on_always(void *, sq_node node, sq_time time, uint64_t, const char *name,
                       const char *text)
 {
-    (void)context;
-    (void)event;
     CHECK_EQUAL(node, script.who);
     CHECK(time >= NS_PER_S);
     seen.deaths++;
@@ -112,18 +109,14 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
         running->signature != NULL ? *running->signature : (struct signature){.text = ""};
 }
 
-static void on_sometimes(void *context, sq_node node, sq_time time, const char *name)
+static void on_sometimes(void *, sq_node, sq_time, const char *name)
 {
-    (void)context;
-    (void)node;
-    (void)time;
     seen.restarted += strcmp(name, "process.restarted") == 0;
     seen.given_up += strcmp(name, "process.given-up") == 0;
 }
 
-static void on_life(void *context, const struct sq_life_event *life)
+static void on_life(void *, const struct sq_life_event *life)
 {
-    (void)context;
     if (life->what == SQ_LIFE_BOOT && life->node == 0 && seen.boot_count < 64) {
         seen.boots[seen.boot_count++] = life->time;
     }
@@ -184,9 +177,8 @@ TEST(fatal_signal, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
 }
 
 /* A megabyte a second, of which the block's class and the process itself take a little more. */
-static void grow(struct sq_env *env, uint64_t tag)
+static void grow(struct sq_env *env, uint64_t)
 {
-    (void)tag;
     env->mem->alloc(env, 1000000);
     env->clock->start(env, NS_PER_S, 0);
 }
@@ -214,9 +206,8 @@ TEST(fatal_signal, who_needs_more_than_its_memory_is_killed)
 }
 
 /* The same, and it minds the answer. */
-static void grow_or_not(struct sq_env *env, uint64_t tag)
+static void grow_or_not(struct sq_env *env, uint64_t)
 {
-    (void)tag;
     char *block = env->mem->try_alloc(env, 1000000);
     env->trace->always(env, block != NULL, "room", "there is none");
     if (block != NULL && env->mem->try_realloc(env, block, 64 << 20) == NULL) {
@@ -248,10 +239,9 @@ TEST(fatal_signal, who_minds_a_failed_allocation_lives_on)
 }
 
 /* Four megabytes, and then a little more of the same: as much as there is room for. */
-static void stretch(struct sq_env *env, uint64_t tag)
+static void stretch(struct sq_env *env, uint64_t)
 {
     char *block = env->mem->alloc(env, 4 << 20);
-    (void)tag;
     block = env->mem->realloc(env, block, 5 << 20);
     env->mem->free(env, env->mem->realloc(env, block, 4 << 20));
 }

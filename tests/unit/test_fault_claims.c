@@ -71,8 +71,9 @@ static void check_claim(const struct expected *expected, bool has_effect)
     struct judged judged;
     char yaml[1024];
     snprintf(yaml, sizeof(yaml),
-             "squall: 1\nname: claims\ntime: {warmup: 0s, limit: 3s}\nseeds: 1..1\n"
+             "squall: 2\nname: claims\ntime: {warmup: 0s, limit: 3s}\nseeds: 1..1\n"
              "system: {model: %s}\nload: {web: {rate: 100/s}}\nfaults:\n- {name: it, %s}\n"
+             "network: {default: {transport: datagram}}\n"
              "accept: [untested-load]\n", /* a cache without a store serves nothing */
              expected->system, expected->fault);
     REQUIRE(run_judged(&judged, yaml));
@@ -214,7 +215,7 @@ TEST(fault_claims, what_chance_left_out_is_said_and_decides_nothing)
 /* ------------------------------------------------------------------------------- over all runs */
 
 #define HEAD                                                                                       \
-    "squall: 1\nname: claims\ntime: {warmup: 0s, limit: 3s}\nseeds: 1..4\n"                        \
+    "squall: 2\nname: claims\ntime: {warmup: 0s, limit: 3s}\nseeds: 1..4\n"                        \
     "system: {model: primary-backup, nodes: 2}\nload: {web: {rate: 20/s}}\n"
 #define KILL "faults: [{name: it, kind: NodeChaos, action: kill, at: 1s, duration: 1s}]\n"
 
@@ -295,7 +296,9 @@ TEST(fault_claims, a_file_without_the_table_was_not_asked)
     outcome_release(&judged.outcome);
     REQUIRE(results_close(judged.results, &err));
     CHECK_EQUAL(sqlite3_open(judged.path, &db), SQLITE_OK);
-    CHECK_EQUAL(sqlite3_exec(db, "DROP VIEW v_fault; DROP TABLE fault_effect", NULL, NULL, NULL),
+    CHECK_EQUAL(sqlite3_exec(db,
+                             "DROP VIEW v_fault; DROP TABLE fault_effect; PRAGMA user_version=1",
+                             NULL, NULL, NULL),
                 SQLITE_OK);
     sqlite3_close(db);
     judged.results = results_open(judged.path, RESULTS_READ, &err);
@@ -387,7 +390,7 @@ TEST(fault_claims, a_group_that_nobody_asks_is_named)
 {
     struct judged judged;
     REQUIRE(run_judged(&judged,
-                       "squall: 1\nname: claims\ntime: {warmup: 0s, limit: 2s}\nseeds: 1..2\n"
+                       "squall: 2\nname: claims\ntime: {warmup: 0s, limit: 2s}\nseeds: 1..2\n"
                        "system:\n  groups:\n"
                        "    - {name: app, model: server, nodes: 1, client: {target: store}}\n"
                        "    - {name: store, model: server, nodes: 1}\n"
@@ -416,12 +419,12 @@ TEST(fault_claims, loads_and_groups_must_be_at_work_in_one_cell_of_a_sweep)
         struct judged judged;
         char yaml[1024];
         snprintf(yaml, sizeof(yaml),
-                 "squall: 1\nname: claims\ntime: {warmup: 0s, limit: 2s}\nseeds: 1..2\n"
+                 "squall: 2\nname: claims\ntime: {warmup: 0s, limit: 2s}\nseeds: 1..2\n"
                  "system:\n  groups:\n"
                  "    - {name: app, model: server, nodes: 1, client: {target: store}, "
                  "options: {target: store}}\n"
                  "    - {name: store, model: server, nodes: 1}\n"
-                 "load: {web: {rate: 50/s, target: app}}\nsweep: {%s}\n",
+                 "load: {web: {rate: 50/s, arrivals: poisson, target: app}}\nsweep: {%s}\n",
                  cases[i].sweep);
         REQUIRE(run_judged(&judged, yaml));
         const struct outcome_claim *claim =
@@ -437,7 +440,7 @@ TEST(fault_claims, a_load_that_sends_nothing_is_named_unless_it_was_for_the_warm
 {
     struct judged judged;
     REQUIRE(run_judged(&judged,
-                       "squall: 1\nname: claims\ntime: {warmup: 1s, limit: 3s}\nseeds: 1..2\n"
+                       "squall: 2\nname: claims\ntime: {warmup: 1s, limit: 3s}\nseeds: 1..2\n"
                        "system: {model: server, nodes: 1}\n"
                        "load: {web: {rate: 50/s}, rare: {rate: 0.001/s}, first: {rate: 50/s, "
                        "duration: 1s}}\n"));

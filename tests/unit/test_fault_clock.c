@@ -14,9 +14,8 @@ static void timer_notes(struct sq_env *env, uint64_t tag)
     note(env, tag);
 }
 
-static void sleeper(struct sq_env *env, void *argument)
+static void sleeper(struct sq_env *env, void *)
 {
-    (void)argument;
     env->clock->sleep(env, 1000 * MS);
     note(env, 2);
 }
@@ -145,11 +144,8 @@ static void timer_sends(struct sq_env *env, uint64_t tag)
     env->clock->start(env, 10 * MS, tag);
 }
 
-static void deliver_notes(struct sq_env *env, sq_node from, const void *data, size_t size)
+static void deliver_notes(struct sq_env *env, sq_node, const void *, size_t)
 {
-    (void)from;
-    (void)data;
-    (void)size;
     note(env, 1);
 }
 

@@ -57,7 +57,7 @@ static void check_row(const struct fault_row *row)
     struct text text;
     text_init(&text);
     text_printf(&text,
-                "squall: 1\nname: t\nsystem: {model: %s}\nload: {a: {rate: 1/s}}\n"
+                "squall: 2\nname: t\nsystem: {model: %s}\nload: {a: {rate: 1/s}}\n"
                 "faults:\n  - {name: f, at: 9s, kind: %s, action: %s",
                 row->action == SPEC_ACTION_JOIN ? "process, spares: 1"
                 : needs_pods                    ? "process, options: {pod: main}"

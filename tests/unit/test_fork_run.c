@@ -54,7 +54,7 @@ TEST(fork_run, goes_on_from_where_it_stands)
 /* A server of 100/s at 60/s, whose clients try twice: a second without it comes back, three do
  * not. */
 static const char text[] =
-    "squall: 1\nname: storm\ntime: {warmup: 5s, limit: 40s, window: 500ms}\n"
+    "squall: 2\nname: storm\ntime: {warmup: 5s, limit: 40s, window: 500ms}\n"
     "system:\n  model: server\n  nodes: 1\n  options: {serviceTime: 10ms}\n"
     "  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}\n"
     "load: {web: {rate: 70/s}}\n"
@@ -73,11 +73,10 @@ static bool next_cell(void *context, struct order *order)
 }
 
 /* Each arm from its beginning, in this process. */
-static void run_alone(void *context, enum run_arm arm, const struct run_spec *spec,
+static void run_alone(void *context, enum run_arm, const struct run_spec *spec,
                       struct run_result *result)
 {
     struct runner *runner = context;
-    (void)arm;
     runner_begin(&(struct seed_request){runner, NULL, spec, 3, NULL});
     world_run(runner->world, INT64_MAX, UINT64_MAX);
     runner_finish(runner, 0, result);
@@ -86,13 +85,12 @@ static void run_alone(void *context, enum run_arm arm, const struct run_spec *sp
 static struct planned planned;
 static uint32_t arms_seen;
 
-static void compare(void *context, const struct delivery *delivery)
+static void compare(void *, const struct delivery *delivery)
 {
     const struct run_spec *spec = &planned.plan.cells[delivery->order.cell].spec;
     struct runner runner;
     struct arms arms;
     struct run_result alone;
-    (void)context;
     runner_init(&runner, NULL, 0);
     judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
     result_init(&alone);
@@ -116,13 +114,12 @@ static void compare(void *context, const struct delivery *delivery)
 }
 
 /* A run is the same in the pool, in the pool from its beginning, and here. */
-static void compare_digests(void *context, const struct delivery *delivery)
+static void compare_digests(void *, const struct delivery *delivery)
 {
     const struct cell *cells = planned.plan.cells;
     static uint64_t before;
     struct runner runner;
     struct run_result alone;
-    (void)context;
     runner_init(&runner, NULL, 0);
     result_init(&alone);
     run_alone(&runner, ARM_TRIGGER, &cells[delivery->order.cell].spec, &alone);
@@ -136,14 +133,12 @@ static void compare_digests(void *context, const struct delivery *delivery)
     runner_release(&runner);
 }
 
-static void do_nothing(void *context)
+static void do_nothing(void *)
 {
-    (void)context;
 }
 
-static bool is_never(void *context)
+static bool is_never(void *)
 {
-    (void)context;
     return false;
 }
 

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 static const char base[] =
-    "squall: 1\n"
+    "squall: 2\n"
     "name: base\n"
     "description: first\n"
     "system: {model: sqlite-single, nodes: 1}\n"
@@ -32,6 +32,7 @@ static void open_with(struct opened *opened, const char *const *sets, uint32_t s
                       const struct plan_axis *axis)
 {
     diag_init(&opened->diag);
+    opened->diag.ignores_demands = true; /* as for the stored scenarios that get an identity */
     opened->scenario =
         scenario_parse("base.yaml", base, strlen(base), catalog_get(), &opened->diag);
     const struct plan_options options = {

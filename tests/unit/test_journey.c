@@ -131,10 +131,9 @@ static const char *newest(struct application *self)
     return text_finish(&list, &self->arena);
 }
 
-static struct survey_reply send_request(struct survey_visit *visit, const struct survey_node *node,
-                                        uint16_t port, const char *request)
+static struct survey_reply send_request(struct survey_visit *visit, const struct survey_node *,
+                                        uint16_t, const char *request)
 {
-    (void)node, (void)port;
     struct application *self = (struct application *)visit;
     self->request = request;
     const char *data = arena_printf(&self->arena, "HTTP/1.1 %s",
@@ -142,9 +141,8 @@ static struct survey_reply send_request(struct survey_visit *visit, const struct
     return (struct survey_reply){.data = data, .size = strlen(data)};
 }
 
-static void pass_time(struct survey_visit *visit, int64_t ns)
+static void pass_time(struct survey_visit *, int64_t)
 {
-    (void)visit, (void)ns;
 }
 
 static const char *line_of(struct arena *arena, const struct web_request *request)

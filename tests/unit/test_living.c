@@ -17,9 +17,8 @@ static struct {
     uint32_t violations;
 } told;
 
-static void on_seen(void *context, const struct sq_seen *seen)
+static void on_seen(void *, const struct sq_seen *seen)
 {
-    (void)context;
     if (seen->text == NULL) {
         return;
     }
@@ -34,14 +33,8 @@ static void on_seen(void *context, const struct sq_seen *seen)
     }
 }
 
-static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
-                      const char *text)
+static void on_always(void *, sq_node, sq_time, uint64_t, const char *name, const char *)
 {
-    (void)context;
-    (void)node;
-    (void)time;
-    (void)event;
-    (void)text;
     printf("violated: %s\n", name);
     told.violations++;
 }

@@ -129,11 +129,10 @@ TEST(locks, a_busy_writer_waits_in_virtual_time)
     lab_do(script_wait);
 }
 
-static void script_backup(struct sq_env *env)
+static void script_backup(struct sq_env *)
 {
     sqlite3 *source = connect("wal");
     sqlite3 *target = NULL;
-    (void)env;
     CHECK_EQUAL(run(source, "CREATE TABLE t(a); INSERT INTO t VALUES(zeroblob(90000))"), SQLITE_OK);
     CHECK_EQUAL(sqlite3_open("copy.db", &target), SQLITE_OK);
     sqlite3_backup *backup = sqlite3_backup_init(target, "main", source, "main");
@@ -153,9 +152,8 @@ TEST(locks, a_backup_has_what_is_written_meanwhile)
 
 static bool has_index; /* found without building one */
 
-static void script_hold(struct sq_env *env)
+static void script_hold(struct sq_env *)
 {
-    (void)env;
     sqlite3 *db = connect("wal");
     CHECK_EQUAL(run(db, "CREATE TABLE t(a); INSERT INTO t VALUES(1)"), SQLITE_OK);
     CHECK_EQUAL(run(db, "BEGIN IMMEDIATE; INSERT INTO t VALUES(2)"), SQLITE_OK);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The meaning of faults and policies, from scenario text to effect. In format version 2, terms mean
- * the same as in other tools. Version 1 keeps its documented behaviour. */
+ * The meaning of faults and policies, from scenario text to effect. Terms mean the same as in
+ * other tools. A stored scenario of format version 1 keeps its own meaning. */
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
@@ -22,23 +22,19 @@ struct refused {
     const char *why;
 };
 
-static void check_refused(const struct refused *row, uint32_t version)
+static void check_refused(const struct refused *row)
 {
     static const struct plan_options none = {0};
     char text[1024];
     struct diag diag;
     struct plan plan;
     diag_init(&diag);
-    snprintf(text, sizeof(text), "squall: %u\nname: t\n%s\n", version, row->body);
+    snprintf(text, sizeof(text), "squall: 2\nname: t\n%s\n", row->body);
     struct scenario *scenario =
         scenario_parse("test.yaml", text, strlen(text), &planned_catalog, &diag);
     const bool is_sound = scenario != NULL && plan_build(&plan, scenario, &none, &diag);
-    CHECK_EQUAL(is_sound, version == 1);
-    if (version == 1) {
-        CHECK_WARNING(&diag, row->why);
-    } else {
-        CHECK_ERROR(&diag, row->why);
-    }
+    CHECK(!is_sound);
+    CHECK_ERROR(&diag, row->why);
     if (is_sound) {
         plan_release(&plan);
     }
@@ -51,7 +47,7 @@ static void check_refused(const struct refused *row, uint32_t version)
     "system: {model: server, nodes: 1, options: {uses: time}}\nload: {a: {rate: 1/s}}\n"
 #define THREE_SERVERS "system: {model: server, nodes: 3}\nload: {a: {rate: 1/s}}\n"
 
-TEST(meanings, what_has_no_effect_is_refused_in_version_2_and_said_in_version_1)
+TEST(meanings, what_has_no_effect_is_refused)
 {
     static const struct refused rows[] = {
         {ONE_SERVER "client: {retry: {maxAttempts: 5, initialBackoff: 500ms, maxBackoff: 5s}}",
@@ -73,8 +69,7 @@ TEST(meanings, what_has_no_effect_is_refused_in_version_2_and_said_in_version_1)
          "ineffective-fault 5:49"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
-        check_refused(&rows[i], 1);
-        check_refused(&rows[i], 2);
+        check_refused(&rows[i]);
     }
 }
 
@@ -112,10 +107,9 @@ static void on_seen(void *context, const struct sq_seen *what)
 }
 
 /* Of all that ended, answered or not, in ms. */
-static double median_ms(const struct world *world, const struct seen *seen)
+static double median_ms(const struct world *world, const struct seen *)
 {
     struct vec times;
-    (void)seen;
     vec_init(&times, sizeof(int64_t), UINT32_MAX);
     for (uint32_t i = 0; i < world->history.operations.count; i++) {
         const struct sq_operation *operation = vec_at(&world->history.operations, i);
@@ -130,24 +124,21 @@ static double median_ms(const struct world *world, const struct seen *seen)
     return median;
 }
 
-static double strikes(const struct world *world, const struct seen *seen)
+static double strikes(const struct world *, const struct seen *seen)
 {
-    (void)world;
     return seen->strikes;
 }
 
 /* From the boot of n1 until it applies again, in ms. */
-static double back_ms(const struct world *world, const struct seen *seen)
+static double back_ms(const struct world *, const struct seen *seen)
 {
-    (void)world;
     return (double)(seen->applied_ns - seen->booted_ns) / 1e6;
 }
 
 /* From 15 s, when the fault is over, to the first answer to what was asked then, in ms. */
-static double healed_ms(const struct world *world, const struct seen *seen)
+static double healed_ms(const struct world *world, const struct seen *)
 {
     int64_t first_ns = INT64_MAX;
-    (void)seen;
     for (uint32_t i = 0; i < world->history.operations.count; i++) {
         const struct sq_operation *operation = vec_at(&world->history.operations, i);
         const bool is_meant = operation->intended > 15 * NS_PER_S &&
@@ -238,7 +229,7 @@ TEST(meanings, chaos_mesh_and_tcp_have_their_effect)
          "9s, uses: time}}\nload: {a: {rate: 1/s, arrivals: uniform, duration: 2s}}\n"
          "client: {timeout: 8s, deadline: none, retry: {preset: none}}\n"
          "faults: [{name: f, kind: NodeChaos, action: kill, at: 3s, duration: forever}]\n",
-         {"", "network: {clients: {transport: tcp}}\n"},
+         {"network: {}\n", "network: {clients: {transport: tcp}}\n"},
          median_ms,
          1,
          {{8000, 8000}, {1900, 3100}}},
@@ -255,7 +246,7 @@ TEST(meanings, a_store_comes_back_when_tcp_lets_it)
          "20/s}}\n"
          "faults: [{name: f, kind: NetworkChaos, action: partition, mode: each, at: 5s, duration: "
          "10s}]\n",
-         {"", "network: {default: {transport: tcp}}\n"},
+         {"network: {}\n", "network: {default: {transport: tcp}}\n"},
          healed_ms,
          4,
          {{0, 2000}, {2000, 12000}}},

@@ -9,9 +9,8 @@ const struct merge_type *planted_type_find(const char *name);
 
 static enum plant planted;
 
-bool plant_is(const struct sq_env *env, enum plant plant)
+bool plant_is(const struct sq_env *, enum plant plant)
 {
-    (void)env;
     return plant == planted;
 }
 
@@ -246,10 +245,9 @@ TEST(merge, what_is_no_state_of_the_type_is_refused)
 }
 
 /* A type of somebody else's: the longer text. */
-static enum merge_outcome merge_longest(struct merge_buffer *out, struct merge_bytes old,
+static enum merge_outcome merge_longest(struct merge_buffer *out, struct merge_bytes,
                                         struct merge_bytes left, struct merge_bytes right)
 {
-    (void)old;
     const struct merge_bytes longest = left.size > right.size ? left : right;
     merge_buffer_append(out, longest.data, longest.size);
     return MERGE_SAME;
@@ -292,11 +290,9 @@ static enum merge_outcome play(struct merge_buffer *out, struct merge_bytes old,
     return MERGE_SAME;
 }
 
-static enum sq_status choose(struct merge_buffer *out, struct merge_buffer *answer,
-                             struct merge_bytes state, const struct merge_update *update)
+static enum sq_status choose(struct merge_buffer *out, struct merge_buffer *, struct merge_bytes,
+                             const struct merge_update *update)
 {
-    (void)answer;
-    (void)state;
     merge_buffer_append(out, update->step.value == 1 ? "1" : "0", 1);
     return SQ_OK;
 }

@@ -452,7 +452,7 @@ TEST(metastability, without_a_trigger_that_struck_and_ended_nothing_is_said)
 /* A deterministic server of 100/s at 60 with one retry: above its hidden capacity of 50/s. A spike
  * and a pause of the server are the trigger; the load stands before and behind the spike. */
 #define STORM                                                                                      \
-    "squall: 1\nname: storm\ntime: {warmup: 5s, limit: 60s, window: 500ms}\n"                      \
+    "squall: 2\nname: storm\ntime: {warmup: 5s, limit: 60s, window: 500ms}\n"                      \
     "system:\n  model: server\n  nodes: 1\n"                                                       \
     "  options: {serviceTime: 10ms, serviceLaw: deterministic, queueLimit: 0}\n"                   \
     "  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}\n"       \
@@ -652,7 +652,7 @@ TEST(metastability, arrivals_and_keys_are_the_same_in_all_arms)
 static const char *calm(char *text, size_t size, const char *faults, const char *rest)
 {
     snprintf(text, size,
-             "squall: 1\nname: calm\ntime: {warmup: 5s, limit: 60s, window: 500ms}\n"
+             "squall: 2\nname: calm\ntime: {warmup: 5s, limit: 60s, window: 500ms}\n"
              "system:\n  model: server\n  nodes: 1\n"
              "  options: {serviceTime: 10ms, serviceLaw: deterministic}\n"
              "  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}\n"
@@ -883,7 +883,7 @@ TEST(metastability, wrong_blocks_are_refused_with_a_reason)
 
 TEST(metastability, a_verdict_needs_a_trigger)
 {
-    static const char text[] = "squall: 1\nname: calm\nsystem: {model: server, nodes: 1}\n"
+    static const char text[] = "squall: 2\nname: calm\nsystem: {model: server, nodes: 1}\n"
                                "load: {a: {rate: 1/s}}\nmetastability: {}\n";
     struct diag diag;
     struct arena arena;

@@ -11,13 +11,13 @@
 
 /* Between them they use each branch of the language, and the names of one branch in others. */
 static const char *const texts[] = {
-    "squall: 1\n"
+    "squall: 2\n"
     "name: placement\n"
     "system: {model: raft, nodes: 3}\n"
     "availability: {placement: {policy: random, nodes: 100, lost: 5%, trials: 10}}\n"
     "thresholds: {'loss{service:random}': ['value < 99%']}\n",
 
-    "squall: 1\n"
+    "squall: 2\n"
     "name: fleet\n"
     "system: {model: raft, nodes: 3}\n"
     "load: {users: {rate: 50/s}, beats: {rate: 5/s}}\n"
@@ -32,7 +32,7 @@ static const char *const texts[] = {
     "sweep: {availability.repair.mean: [1h, 2h], system.nodes: [3, 5]}\n"
     "zip: {both: [availability.repair.mean, system.nodes]}\n",
 
-    "squall: 1\n"
+    "squall: 2\n"
     "name: run\n"
     "labels: {class: test}\n"
     "time: {warmup: 1s, limit: 60s}\n"

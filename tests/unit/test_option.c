@@ -29,12 +29,8 @@ static const struct sq_model model = {.abi_version = SQ_ABI_VERSION,
                                       .option_count = ARRAY_COUNT(options),
                                       .roles = 1 << SQ_ROLE_NONE};
 
-static const struct sq_model *find_model(void *context, const char *name, const char *base,
-                                         struct err *err)
+static const struct sq_model *find_model(void *, const char *name, const char *, struct err *)
 {
-    (void)context;
-    (void)base;
-    (void)err;
     return strcmp(name, "server") == 0 ? &model_server : &model;
 }
 
@@ -42,31 +38,25 @@ static const char *const model_names[] = {"store", NULL};
 static const struct catalog catalog = {
     .find_model = find_model, .model_names = model_names, .check_names = catalog_checks};
 
-/* Expects an error in version 2 and a warning in version 1. `text` is "" for neither. */
+/* Expects that error, or none if `text` is "". */
 static void check_demand(const char *groups, const char *text)
 {
-    for (uint32_t version = 1; version <= 2; version++) {
-        struct arena arena;
-        struct diag diag;
-        arena_init(&arena);
-        diag_init(&diag);
-        const char *file = arena_printf(
-            &arena,
-            "squall: %u\nname: t\nsystem: {groups: [%s]}\nload: {a: {rate: 1/s, target: a}}\n",
-            version, groups);
-        struct scenario *scenario = scenario_parse("t", file, strlen(file), &catalog, &diag);
-        const bool is_error = version == 2 && *text != '\0';
-        CHECK((scenario == NULL) == is_error);
-        CHECK_EQUAL(diag.count + diag.warning_count, *text != '\0');
-        if (is_error) {
-            CHECK_ERROR(&diag, text);
-        } else if (*text != '\0') {
-            CHECK_WARNING(&diag, text);
-        }
-        scenario_free(scenario);
-        diag_release(&diag);
-        arena_release(&arena);
+    struct arena arena;
+    struct diag diag;
+    arena_init(&arena);
+    diag_init(&diag);
+    const char *file = arena_printf(
+        &arena, "squall: 2\nname: t\nsystem: {groups: [%s]}\nload: {a: {rate: 1/s, target: a}}\n",
+        groups);
+    struct scenario *scenario = scenario_parse("t", file, strlen(file), &catalog, &diag);
+    CHECK((scenario == NULL) == (*text != '\0'));
+    CHECK_EQUAL(diag.count + diag.warning_count, *text != '\0');
+    if (*text != '\0') {
+        CHECK_ERROR(&diag, text);
     }
+    scenario_free(scenario);
+    diag_release(&diag);
+    arena_release(&arena);
 }
 
 #define GROUP(options_) "{name: a, model: store, nodes: 3, options: {" options_ "}}"

@@ -9,7 +9,7 @@
 #include "sim/base/base.h"
 
 #define HEAD                                                                                       \
-    "squall: 1\nname: judged\nsystem: {model: server, nodes: 1}\n"                                 \
+    "squall: 2\nname: judged\nsystem: {model: server, nodes: 1}\n"                                 \
     "load: {web: {rate: 10/s}}\nseeds: 1..4\n"
 #define CHECKED "checks: [{always: {invariant: linearizable}}]\n"
 
@@ -132,7 +132,7 @@ TEST(outcome, it_says_how_much_there_was_to_explore_and_what_was_seen)
 {
     struct judged judged;
     struct err err = {0};
-    REQUIRE(open_judged(&judged, "squall: 1\nname: judged\nsystem: {model: server, nodes: 1}\n"
+    REQUIRE(open_judged(&judged, "squall: 2\nname: judged\nsystem: {model: server, nodes: 1}\n"
                                  "load: {web: {rate: 10/s, workload: {recordCount: 2, "
                                  "readProportion: 100%, updateProportion: 0%}}}\nseeds: 1..4\n"));
     for (uint64_t seed = 1; seed <= 4; seed++) {

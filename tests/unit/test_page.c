@@ -21,7 +21,7 @@ struct stage {
 
 static void stage_open(struct stage *stage)
 {
-    *stage = (struct stage){.data = {.scenario = "s", .yaml = "squall: 1\n"}};
+    *stage = (struct stage){.data = {.scenario = "s", .yaml = "squall: 2\n"}};
     stage->data.results = results_open(":memory:", RESULTS_APPEND, NULL);
     CHECK(stage->data.results != NULL);
     arena_init(&stage->data.arena);

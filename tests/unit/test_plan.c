@@ -16,7 +16,7 @@ static struct scenario *scenario;
 static struct plan plan;
 static bool is_built;
 
-static const char *body = "squall: 1\nname: t\nsystem: {model: raft, nodes: 3}\n"
+static const char *body = "squall: 2\nname: t\nsystem: {model: raft, nodes: 3}\n"
                           "load: {a: {rate: 1/s}}\n"
                           "client: {retry: {preset: grpc, maxAttempts: 9}}\nseeds: 1..50\n";
 
@@ -370,7 +370,7 @@ TEST(plan, a_bound_of_pushback_that_no_cell_heeds_is_refused)
 #define BOUND                                                                                      \
     "load: {b: {rate: 1/s, client: {retry: {maxAttempts: 2, backoff: fixed, "                      \
     "initialBackoff: 1s, pushbackMax: 3s}}}}\n"
-#define BODY "squall: 1\nname: t\nsystem: {model: raft, nodes: 3}\n"
+#define BODY "squall: 2\nname: t\nsystem: {model: raft, nodes: 3}\n"
     static const struct {
         const char *text;
         uint32_t complaints;
@@ -711,9 +711,8 @@ TEST(plan, latencies_that_clients_do_not_wait_for_are_no_limit)
     for (uint32_t i = 0; i < ARRAY_COUNT(cases); i++) {
         char extra[256];
         snprintf(extra, sizeof(extra), "thresholds: {%s}\n%s", cases[i].thresholds, cases[i].sweep);
-        REQUIRE(build(extra, NULL, 0, NULL, false));
-        if ((diag.warning_count > 0) != cases[i].is_void) {
-            CHECK_TEXT(cases[i].thresholds, diag.warning_count > 0 ? "void" : "a limit");
+        if (build(extra, NULL, 0, NULL, false) == cases[i].is_void) {
+            CHECK_TEXT(cases[i].thresholds, cases[i].is_void ? "a limit" : "void");
         }
         release();
     }

@@ -3,7 +3,7 @@
  * Which tables of plug-ins squall takes, and that nothing is added to squall.h without a sign. */
 #include "sim/host/plugin/plugin.h"
 
-#include "sim/spec/model.h"
+#include "sim/migrate/plugin.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/snapshot.h"
 
@@ -30,11 +30,20 @@ static struct sq_model model_of_version(uint32_t version)
         .abi_version = version, .size = (uint32_t)size, .name = "m", .boot = boot};
 }
 
-TEST(plugin, of_a_newer_header_is_refused_and_of_an_older_one_runs)
+static bool plugin_check(const struct sq_model *model, const char *path, struct err *err)
+{
+    struct arena arena;
+    arena_init(&arena);
+    const bool is_taken = plugin_copy(model, path, &arena, err) != NULL;
+    arena_release(&arena);
+    return is_taken;
+}
+
+TEST(plugin, of_a_newer_or_too_old_header_is_refused)
 {
     for (uint32_t version = 0; version <= SQ_ABI_VERSION + 2; version++) {
         const struct sq_model model = model_of_version(version);
-        const bool is_known = version >= 2 && version <= SQ_ABI_VERSION;
+        const bool is_known = version >= 18 && version <= SQ_ABI_VERSION;
         struct err err = {0};
         CHECK_EQUAL(plugin_check(&model, "m.so", &err), is_known);
         if (!is_known) {
@@ -72,11 +81,13 @@ TEST(plugin, the_table_of_an_older_one_is_read_up_to_its_end)
     const struct sq_model whole = model_of_version(3);
     const struct sq_model *model = (const struct sq_model *)(pages + page - size);
     memcpy(pages + page - size, &whole, size);
-    struct err err = {0};
-    CHECK(plugin_check(model, "m.so", &err));
-    CHECK_EQUAL(model->signal_count, 0);
-    CHECK_EQUAL(model->roles, 0);
-    CHECK_EQUAL(model->name_count, 0);
+    struct arena arena;
+    arena_init(&arena);
+    const struct sq_model *copy = migrate_model(model, &arena);
+    REQUIRE(copy != NULL);
+    CHECK(copy->boot == boot && copy->signal_count == 0 && copy->fault_model == NULL);
+    CHECK(!migrate_has_priority(copy));
+    arena_release(&arena);
     munmap(pages, 2 * page);
 }
 

@@ -29,9 +29,8 @@ static struct {
     uint32_t violations;
 } sight;
 
-static void on_seen(void *context, const struct sq_seen *seen)
+static void on_seen(void *, const struct sq_seen *seen)
 {
-    (void)context;
     if (seen->what == SQ_SEE_PRESENT && seen->node == 1 && seen->a == 7) {
         REQUIRE(sight.shown_count < SIGHT_MAX);
         sight.is_shown[sight.shown_count] = seen->c != 0;
@@ -47,15 +46,8 @@ static void on_seen(void *context, const struct sq_seen *seen)
     }
 }
 
-static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
-                      const char *text)
+static void on_always(void *, sq_node, sq_time, uint64_t, const char *, const char *)
 {
-    (void)context;
-    (void)node;
-    (void)time;
-    (void)event;
-    (void)name;
-    (void)text;
     sight.violations++;
 }
 

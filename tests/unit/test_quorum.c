@@ -193,7 +193,7 @@ struct lab {
 static void lab_run(struct lab *lab, const char *body, uint64_t seed)
 {
     char yaml[4096];
-    int size = snprintf(yaml, sizeof(yaml), "squall: 1\nname: lab\n%s", body);
+    int size = snprintf(yaml, sizeof(yaml), "squall: 2\nname: lab\n%s", body);
     REQUIRE(size > 0);
     REQUIRE((size_t)size < sizeof(yaml));
     REQUIRE(planned_open(&lab->planned, yaml, NULL, &planned_catalog));

@@ -51,11 +51,9 @@ static void on_seen(void *context, const struct sq_seen *event)
     }
 }
 
-static void on_sometimes(void *context, sq_node node, sq_time time, const char *name)
+static void on_sometimes(void *context, sq_node, sq_time, const char *name)
 {
     struct seen *seen = context;
-    (void)node;
-    (void)time;
     seen->restored += strcmp(name, "raft.restored-snapshot") == 0;
     seen->checkpoints += strcmp(name, "raft-dqlite.checkpoint") == 0;
     seen->aborted += strcmp(name, "raft-dqlite.aborted") == 0;

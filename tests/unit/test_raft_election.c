@@ -15,7 +15,7 @@
 
 /* Five servers, no load; latency and faults as given. */
 #define SCENARIO(limit, latency, faults)                                                           \
-    "squall: 1\nname: election\n"                                                                  \
+    "squall: 2\nname: election\n"                                                                  \
     "time: {warmup: 0s, limit: " limit "}\n"                                                       \
     "system:\n"                                                                                    \
     "  model: raft\n"                                                                              \

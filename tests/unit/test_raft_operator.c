@@ -51,11 +51,9 @@ static void on_seen(void *context, const struct sq_seen *event)
     }
 }
 
-static void on_sometimes(void *context, sq_node node, sq_time time, const char *name)
+static void on_sometimes(void *context, sq_node, sq_time, const char *name)
 {
     struct seen *seen = context;
-    (void)node;
-    (void)time;
     seen->changed += strcmp(name, "raft.membership-changed") == 0;
     seen->transferred += strcmp(name, "raft.transferred") == 0;
 }
@@ -66,15 +64,9 @@ static void on_complete(void *context, const struct sq_operation *operation)
     seen->ok += operation->outcome == SQ_OUTCOME_OK && operation->completed > SETTLED;
 }
 
-static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
-                      const char *text)
+static void on_always(void *context, sq_node, sq_time, uint64_t, const char *, const char *)
 {
     struct seen *seen = context;
-    (void)node;
-    (void)time;
-    (void)event;
-    (void)name;
-    (void)text;
     seen->broken++;
 }
 

@@ -480,13 +480,14 @@ static const char *write_scenario(struct writer *writer, const char *model, uint
     writer->length = 0;
     writer->is_gentle = strncmp(model, "raft", 4) == 0;
     writer->takes_signals = strcmp(model, chaos_model.name) == 0;
-    add(writer, "squall: 1\nname: random\ntime: {warmup: 0s, limit: %s, eventLimit: 300000}\n",
+    add(writer, "squall: 2\nname: random\ntime: {warmup: 0s, limit: %s, eventLimit: 300000}\n",
         ANY(writer, "1s", "1500ms"));
     add_system(writer, model, &nodes);
     add(writer, "network: {default: %s%s}\n",
         ANY(writer, "{latency: 300us, jitter: 200us, distribution: exponential, order: any}",
             "{latency: 300us, jitter: 200us, loss: 1%, transport: tcp}", "{latency: 1ms}",
-            "{latency: 0s, loss: 2%, duplicate: 3%}", "{latency: 100us, bandwidth: 10mbit}"),
+            "{latency: 0s, loss: 2%, duplicate: 3%, transport: datagram}",
+            "{latency: 100us, bandwidth: 10mbit, transport: datagram}"),
         chance(writer, 50) ? ", queue: {limit: 4}" : "");
     add(writer, "disk: {default: {fsync: %s, directory: %s}}\n",
         ANY(writer, "0s", "{latency: 800us, p99: 4ms}"), ANY(writer, "strict", "ordered"));

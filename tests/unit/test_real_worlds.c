@@ -8,7 +8,7 @@
 #include "tests/unit/planned.h"
 
 static const char text[] =
-    "squall: 1\n"
+    "squall: 2\n"
     "name: side-by-side\n"
     "time: {limit: 6s}\n"
     "system: {model: MODEL, nodes: 3}\n"

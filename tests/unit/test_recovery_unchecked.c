@@ -39,10 +39,8 @@ static void observe(void *context, enum part_kind kind, const char *name, int64_
     }
 }
 
-static void note(void *context, enum part_kind kind, const char *name, const char *text,
-                 bool has_stopped_calls)
+static void note(void *context, enum part_kind kind, const char *name, const char *text, bool)
 {
-    (void)has_stopped_calls;
     CHECK(kind == PART_UNTESTED_LOAD && strcmp(name, "web") == 0 && text[0] != '\0');
     ((struct seen *)context)->notes++;
 }

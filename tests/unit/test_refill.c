@@ -30,7 +30,8 @@ static void refill_run(struct lab *lab, const struct refill *refill, double load
              refill->is_shared ? "true" : "false", timeout_s * 1e3);
     snprintf(load, sizeof(load),
              "{executor: constant-arrival-rate, rate: %.0f/s, arrivals: poisson, workload: "
-             "{recordCount: 5000, requestDistribution: zipfian, zipfTheta: 0.99, readProportion: "
+             "{recordCount: 5000, requestDistribution: zipfian, zipfTheta: 0.99, scrambled: "
+             "false, readProportion: "
              "100%%, updateProportion: 0%%}}",
              load_per_s);
     lab_run(lab,

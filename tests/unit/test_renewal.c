@@ -8,7 +8,7 @@
 #include "tests/unit/planned.h"
 
 static const char text[] =
-    "squall: 1\n"
+    "squall: 2\n"
     "name: renewal\n"
     "time: {warmup: 0s, limit: 4s}\n"
     "system: {model: raft, nodes: 3}\n"
@@ -75,7 +75,7 @@ TEST(renewal, reaches_loads_links_disks_and_faults)
         uint64_t as_ever[2];
         uint64_t one[2];
         snprintf(yaml, sizeof(yaml),
-                 "squall: 1\nname: one\ntime: {warmup: 0s, limit: 4s}\nsystem: {model: "
+                 "squall: 2\nname: one\ntime: {warmup: 0s, limit: 4s}\nsystem: {model: "
                  "sqlite-single, nodes: 1}\n%s",
                  chances[i]);
         REQUIRE(planned_open(&planned, yaml, NULL, &planned_catalog));

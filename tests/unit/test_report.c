@@ -147,7 +147,7 @@ static void remove_folder(const char *folder, uint32_t levels)
 
 /* -------------------------------------------------------------------------------------- results */
 
-static const char yaml_text[] = "squall: 1\n"
+static const char yaml_text[] = "squall: 2\n"
                                 "name: storm\n"
                                 "description: \"Two policies, \\\"one\\\" seed.\\n\"\n"
                                 "expect:\n"

@@ -51,7 +51,7 @@ static void close_fine(struct results *results)
 static int64_t add_cell(struct results *results, const char *replicas)
 {
     struct results_scenario scenario = {
-        .name = "storm", .yaml = "squall: 1\n", .schema_version = 1};
+        .name = "storm", .yaml = "squall: 2\n", .schema_version = 2};
     struct results_build build = {
         .version = "0.1", .compiler = "gcc 12", .models_json = "{\"raft\":\"libraft 0.15.0\"}"};
     struct results_param param = {.name = "system.nodes", .value = replicas};
@@ -687,33 +687,20 @@ TEST(results, a_newer_schema_is_refused)
 {
     fresh_path();
     close_fine(open_or_complain(RESULTS_APPEND));
-    execute("PRAGMA user_version=3");
+    execute("PRAGMA user_version=99");
     check_refused(RESULTS_APPEND, ERR_INPUT);
     execute("PRAGMA user_version=0");
     check_refused(RESULTS_READ, ERR_INPUT);
     remove_file();
 }
 
-TEST(results, ids_of_neighbours_are_neighbours_but_in_a_file_of_version_1)
+TEST(results, ids_of_neighbours_are_neighbours)
 {
     static const int64_t cell_id = 8378933401623958429;
-    fresh_path();
-    struct results *results = open_or_complain(RESULTS_APPEND);
     const int64_t first = results_run_id(cell_id, 0x3e3f);
     CHECK_EQUAL(results_run_id(cell_id, 0x3e40), first + 1);
     CHECK(results_run_id(cell_id + 1, 0x3e3f) != first);
     CHECK(results_run_id(cell_id, 0x100003e3f) != first);
-    close_fine(results);
-    execute("PRAGMA user_version=1");
-    results = open_or_complain(RESULTS_APPEND);
-    CHECK_EQUAL(results_run_id(cell_id, 0x3e3f), 190614337380083);
-    add_run(results, add_cell(results, "3"), 9);
-    close_fine(results);
-    results = open_or_complain(RESULTS_READ);
-    CHECK_EQUAL(integer(results, "PRAGMA user_version"), 1);
-    CHECK_EQUAL(integer(results, "SELECT count(*) FROM run JOIN violation USING(run_id)"), 1);
-    close_fine(results);
-    remove_file();
 }
 
 TEST(results, thresholds_of_an_older_file_stay_and_new_ones_may_be_open)
@@ -727,15 +714,14 @@ TEST(results, thresholds_of_an_older_file_stay_and_new_ones_may_be_open)
     execute("CREATE TABLE old(cell_id INTEGER NOT NULL, expr TEXT NOT NULL, observed REAL, ok "
             "INTEGER NOT NULL, line INTEGER, PRIMARY KEY(cell_id,expr)) STRICT, WITHOUT ROWID; "
             "INSERT INTO old SELECT * FROM threshold; DROP TABLE threshold; "
-            "ALTER TABLE old RENAME TO threshold");
+            "ALTER TABLE old RENAME TO threshold; PRAGMA user_version=2");
     results = open_or_complain(RESULTS_APPEND);
     threshold.expression = "a: c";
     threshold.judgement = RESULTS_UNSETTLED;
     CHECK(results_add_threshold(results, &threshold, NULL));
     CHECK_EQUAL(integer(results, "SELECT count(*) FROM threshold WHERE ok=0 AND expr='a: b'"), 1);
     CHECK_EQUAL(integer(results, "SELECT count(*) FROM threshold WHERE ok IS NULL"), 1);
-    CHECK_EQUAL(integer(results, "SELECT count(*) FROM sqlite_schema WHERE name LIKE '%narrow%'"),
-                0);
+    CHECK_EQUAL(integer(results, "SELECT count(*) FROM sqlite_schema WHERE name LIKE 'old %'"), 0);
     close_fine(results);
     remove_file();
 }
@@ -782,7 +768,7 @@ TEST(results, an_older_file_keeps_its_verdicts_and_takes_new_ones)
         "NULL, steady_down_ns INTEGER NOT NULL, trace_hash TEXT NOT NULL, events INTEGER NOT "
         "NULL, sim_ns INTEGER NOT NULL, PRIMARY KEY(run_id,ord)) STRICT, WITHOUT ROWID;"
         "INSERT INTO old SELECT * FROM episode; DROP TABLE episode; ALTER TABLE old RENAME TO "
-        "episode");
+        "episode; PRAGMA user_version=2");
     results = open_or_complain(RESULTS_READ);
     CHECK_EQUAL(integer(results, "SELECT count(*) FROM doubt"), 0);
     close_fine(results);
@@ -796,8 +782,7 @@ TEST(results, an_older_file_keeps_its_verdicts_and_takes_new_ones)
                 1);
     CHECK_EQUAL(integer(results, "SELECT count(*) FROM episode WHERE recovered=0"), 1);
     CHECK_EQUAL(integer(results, "SELECT count(*) FROM episode WHERE recovered IS NULL"), 1);
-    CHECK_EQUAL(integer(results, "SELECT count(*) FROM sqlite_schema WHERE name LIKE '%narrow%'"),
-                0);
+    CHECK_EQUAL(integer(results, "SELECT count(*) FROM sqlite_schema WHERE name LIKE 'old %'"), 0);
     close_fine(results);
     remove_file();
 }
@@ -866,7 +851,7 @@ static void fill_the_disk(void)
     result_init(&result);
     int64_t cell_id = 0;
     struct results_scenario scenario = {
-        .name = "storm", .yaml = "squall: 1\n", .schema_version = 1};
+        .name = "storm", .yaml = "squall: 2\n", .schema_version = 2};
     struct results_build build = {.version = "0.1", .compiler = "gcc 12", .models_json = "{}"};
     struct results_cell cell = {.label = "", .replicas = -1};
     bool is_fine = results != NULL &&

@@ -9,7 +9,7 @@
 
 /* Nothing is lost and nobody is slow: each tier answers all that it is asked. */
 static const char tiers[] =
-    "squall: 1\n"
+    "squall: 2\n"
     "name: tiers\n"
     "time: {warmup: 1s, limit: 4s}\n"
     "system:\n"

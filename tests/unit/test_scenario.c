@@ -42,15 +42,24 @@ static bool compile(const char *text)
 static bool compile_body(const char *body)
 {
     char text[8192];
-    snprintf(text, sizeof(text), "squall: 1\nname: t\n%s", body);
+    snprintf(text, sizeof(text), "squall: 2\nname: t\n%s", body);
     return compile(text);
+}
+
+/* The same for stored text, in which a setting may have no effect. */
+static bool compile_stored(const char *body)
+{
+    ignores_demands = true;
+    const bool is_fine = compile_body(body);
+    ignores_demands = false;
+    return is_fine;
 }
 
 /* Is the text wrong, as it should be? To be released in either case. */
 static bool is_refused(const char *body)
 {
     char text[8192];
-    snprintf(text, sizeof(text), "squall: 1\nname: t\n%s", body);
+    snprintf(text, sizeof(text), "squall: 2\nname: t\n%s", body);
     return !compile_quietly(text);
 }
 
@@ -58,7 +67,7 @@ static bool is_refused(const char *body)
 static void check_refused(const char *body, const char *expected)
 {
     char text[8192];
-    snprintf(text, sizeof(text), "squall: 1\nname: t\n%s", body);
+    snprintf(text, sizeof(text), "squall: 2\nname: t\n%s", body);
     arena_init(&arena);
     diag_init(&diag);
     scenario = scenario_parse("t.yaml", text, strlen(text), &test_catalog, &diag);
@@ -426,7 +435,7 @@ TEST(scenario, a_preset_gives_numbers_and_written_keys_override_it)
 {
     REQUIRE(
         compile_body("system: {model: raft}\n"
-                     "load: {a: {rate: 1/s}}\n"
+                     "load: {a: {rate: 1/s}}\npresets: 1\n"
                      "client: {deadline: none, retry: {preset: aws-standard, maxAttempts: 7}}\n"));
     const struct spec_client *client = &spec.loads[0].client;
     CHECK_EQUAL(client->deadline_ns, INT64_MAX);
@@ -549,7 +558,7 @@ TEST(scenario, presets_bring_hedging_breaker_limits_and_rate_limiter_along)
     CHECK_EQUAL(adaptive->pacing.smoothing_milli, 800);
     CHECK_EQUAL(adaptive->pacing.rate_min_milli, 500);
     CHECK(adaptive->budget_refunds);
-    CHECK_EQUAL(adaptive->backoff_throttled_ns, 0);
+    CHECK_EQUAL(adaptive->backoff_throttled_ns, NS_PER_S);
     CHECK_EQUAL(spec.loads[4].client.backoff_initial_ns, 50 * NS_PER_MS);
     CHECK_EQUAL(spec.loads[4].client.backoff_throttled_ns, NS_PER_S);
     CHECK_EQUAL(spec.loads[4].client.budget_retry_cost, 14);
@@ -578,9 +587,9 @@ TEST(scenario, presets_listen_to_servers_as_their_libraries_do)
         {"grpc", SPEC_PUSHBACK_EXACT},
         {"grpc-throttling", SPEC_PUSHBACK_EXACT},
         {"grpc-hedging", SPEC_PUSHBACK_EXACT},
-        {"aws-standard", SPEC_PUSHBACK_IGNORE},
+        {"aws-standard", SPEC_PUSHBACK_BOUNDED},
         {"aws-standard-2026", SPEC_PUSHBACK_BOUNDED},
-        {"aws-adaptive", SPEC_PUSHBACK_IGNORE},
+        {"aws-adaptive", SPEC_PUSHBACK_BOUNDED},
         {"envoy", SPEC_PUSHBACK_IGNORE},
         {"envoy-retry-budget", SPEC_PUSHBACK_IGNORE},
         {"resilience4j", SPEC_PUSHBACK_IGNORE},
@@ -612,7 +621,8 @@ TEST(scenario, pushback_is_refused_where_it_means_nothing)
                   "client: {retry: {pushback: bounded, pushbackMax: 2}}\n",
                   "missing-unit 5:50 -> 2s | pushbackMax");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s}}\n"
-                  "client: {deadline: none, retry: {preset: grpc, maxAttempts: unlimited}}\n",
+                  "client: {deadline: none, retry: {preset: grpc, maxAttempts: unlimited}}\n"
+                  "presets: 1\n",
                   "zero-time-loop 5:33");
     REQUIRE(compile_body("system: {model: raft}\nload: {a: {rate: 1/s}}\nclient: {deadline: none, "
                          "retry: {preset: grpc, maxAttempts: unlimited, pushback: bounded}}\n"));
@@ -755,7 +765,7 @@ TEST(scenario, client_policies_are_read_key_by_key)
     release();
     REQUIRE(compile_body("system: {model: raft}\n"
                          "client: {maxConcurrency: 1, queue: {limit: unlimited}, retry: {budget: "
-                         "{percent: 25%}}}\nload: {a: {rate: 1/s}}\n"));
+                         "{percent: 25%}, maxAttempts: 2}}\nload: {a: {rate: 1/s}}\n"));
     CHECK_EQUAL(spec.loads[0].client.queue_limit, UINT32_MAX);
     CHECK_EQUAL(spec.loads[0].client.queue_timeout_ns, 0);
     CHECK_EQUAL(spec.loads[0].client.budget, SPEC_BUDGET_CONCURRENCY);
@@ -862,8 +872,9 @@ TEST(scenario, a_signal_has_a_name_and_values_and_may_take_no_time)
     CHECK_EQUAL(spec.faults[0].duration.a, 0);
     CHECK(!spec.faults[0].has_no_end);
     release();
-    REQUIRE(compile_fault("kind: AppChaos, signal: slow, value: 1, endValue: 4, every: 9s, "
-                          "duration: 2s"));
+    REQUIRE(
+        compile_stored("system: {model: raft}\nfaults: [{name: f, kind: AppChaos, signal: slow, "
+                       "value: 1, endValue: 4, every: 9s, duration: 2s}]\n"));
     CHECK(spec.faults[0].has_end_value);
     CHECK_EQUAL(spec.faults[0].signal_end_value, 4);
     CHECK_EQUAL(spec.faults[0].duration.a, 2 * NS_PER_S);
@@ -904,7 +915,7 @@ TEST(scenario, a_policy_is_laid_over_that_of_each_caller)
         "  - {name: f, kind: ClientChaos, client: {retry: {maxAttempts: 7, budget: {capacity: 3}}},"
         " loads: [a, b], groups: [web], at: 1s, duration: forever}\n"
         "  - {name: g, kind: ClientChaos, action: policy, client: {timeout: 90ms, retry: {preset: "
-        "none}}, at: 1s, duration: 1s}\n"));
+        "none}}, at: 1s, duration: 1s}\npresets: 1\n"));
     const struct spec_fault *fault = &spec.faults[0];
     CHECK(fault->loads[0]);
     CHECK(fault->loads[1]);
@@ -981,7 +992,7 @@ TEST(scenario, network_faults_have_sides)
         compile_fault("kind: NetworkChaos, action: loss, loss: {loss: 25%}, at: 1s, duration: 1s"));
     CHECK_EQUAL(spec.faults[0].probability, UINT64_C(1) << 30);
     CHECK(!spec.faults[0].has_target);
-    CHECK_EQUAL(spec.faults[0].direction, SPEC_DIRECTION_BOTH);
+    CHECK_EQUAL(spec.faults[0].direction, SPEC_DIRECTION_TO);
     release();
     REQUIRE(compile_fault("kind: NetworkChaos, action: bandwidth, bandwidth: {rate: 8mbit}, at: "
                           "1s, duration: 1s"));
@@ -1087,7 +1098,7 @@ TEST(scenario, swarm_holds_for_all_faults_but_those_that_say_otherwise)
 
 TEST(scenario, checks_expectations_and_thresholds)
 {
-    REQUIRE(compile_body(
+    REQUIRE(compile_stored(
         "system: {model: raft}\n"
         "checks:\n"
         "  - always: {consistency: linearizable}\n"
@@ -1172,8 +1183,8 @@ TEST(scenario, any_name_may_be_asked_for_where_a_model_keeps_silent)
     CHECK_EQUAL(diag.warning_count, 0);
     release();
     snprintf(body, sizeof(body), "system: {model: raft}\n%s", checks);
-    REQUIRE(compile_body(body));
-    CHECK_EQUAL(diag.warning_count, 1);
+    CHECK(is_refused(body));
+    CHECK_EQUAL(diag.count, 1);
     release();
 }
 
@@ -1192,7 +1203,7 @@ TEST(scenario, a_detector_is_a_load_or_a_gauge)
     release();
     snprintf(body, sizeof(body), "%savailability: {detector: {gauge: lb.available, atLeast: 3}}\n",
              loads);
-    REQUIRE(compile_body(body));
+    REQUIRE(compile_stored(body));
     CHECK_EQUAL(spec.availability.detector.load, UINT32_MAX);
     CHECK_TEXT(spec.availability.detector.gauge, "lb.available");
     CHECK_EQUAL(spec.availability.detector.gauge_min, 3);
@@ -1469,7 +1480,7 @@ TEST(scenario, labels_and_seeds_can_be_asked_for)
 /* ------------------------------------------------------------------------------- canonical */
 
 static const char whole_file[] =
-    "squall: 1\nname: whole\ndescription: \"a: b\\nc\"\nlabels: {talk: x}\n"
+    "squall: 2\nname: whole\ndescription: \"a: b\\nc\"\nlabels: {talk: x}\n"
     "system: {model: raft, zones: [{name: a}, {name: b}], options: {note: '# x'}}\n"
     "network: {default: {latency: 1000us, loss: {loss: 1%}}, links: [{between: [zone=a, zone=b], "
     "jitter: 5us}]}\n"
@@ -1529,7 +1540,7 @@ TEST(scenario, a_scenario_extends_another)
     char over[64];
     snprintf(base, sizeof(base), "%s/base.yaml", folder);
     snprintf(over, sizeof(over), "%s/over.yaml", folder);
-    write_file(base, "squall: 1\nname: base\nsystem: {model: raft, nodes: 5}\n"
+    write_file(base, "squall: 2\nname: base\nsystem: {model: raft, nodes: 5}\n"
                      "client: {count: 3, retry: {preset: grpc, maxAttempts: 9}}\n"
                      "load: {a: {rate: 1/s}}\n");
     write_file(over, "extends: base.yaml\nname: over\nsystem: {nodes: 7}\n"
@@ -1550,7 +1561,7 @@ TEST(scenario, a_scenario_extends_another)
     }
     release();
     /* An error in the base is reported there. */
-    write_file(base, "squall: 1\nname: base\nsystem: {model: raft, nods: 5}\n");
+    write_file(base, "squall: 2\nname: base\nsystem: {model: raft, nods: 5}\n");
     arena_init(&arena);
     diag_init(&diag);
     scenario = scenario_load(over, &test_catalog, &diag);
@@ -1658,9 +1669,9 @@ TEST(scenario, a_link_is_a_connection_when_it_says_so_and_keeps_its_order)
         bool is_tcp;
         bool is_tcp_for_clients;
     } rows[] = {
-        {"{}", false, false}, /* in version 1 */
-        {"{default: {transport: tcp}}", true, true},
-        {"{clients: {transport: tcp}}", false, true},
+        {"{}", true, true},
+        {"{default: {transport: datagram}}", false, false},
+        {"{default: {transport: datagram}, clients: {transport: tcp}}", false, true},
         {"{default: {transport: tcp}, clients: {order: any}}", true, false},
     };
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

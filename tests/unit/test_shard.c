@@ -231,10 +231,10 @@ TEST(shard, merged_files_are_those_of_one_machine_whatever_they_share)
     static const uint64_t some[] = {2, 3, 5, 7, 0}; /* nobody asks for 7 */
     static const uint64_t others[] = {1, 3, 4, 6, 0};
     char digests[2][17];
-    make_file('a', 1, all, "squall: 1\n");
-    make_file('b', 2, some, "squall: 1\n");
-    make_file('c', 2, others, "squall: 1\n");
-    make_file('d', 2, all + 6, "squall: 1\n");
+    make_file('a', 1, all, "squall: 2\n");
+    make_file('b', 2, some, "squall: 2\n");
+    make_file('c', 2, others, "squall: 2\n");
+    make_file('d', 2, all + 6, "squall: 2\n");
     struct results *whole = open_file('a');
     struct results *merged = open_file('d');
     CHECK(merge(merged, 'c', NULL) && merge(merged, 'b', NULL) && merge(merged, 'c', NULL));
@@ -251,20 +251,30 @@ TEST(shard, merged_files_are_those_of_one_machine_whatever_they_share)
 /* A file of format version 1, whose runs have other ids. */
 static void make_older_file(char which, const uint64_t *seeds)
 {
-    static const uint64_t none[] = {0};
     char path[64];
     sqlite3 *db = NULL;
-    const int64_t cell_id = make_file(which, 2, none, "squall: 1\n");
-    name_file(path, which);
-    CHECK_EQUAL(sqlite3_open(path, &db), SQLITE_OK);
-    CHECK_EQUAL(sqlite3_exec(db, "PRAGMA user_version=1", NULL, NULL, NULL), SQLITE_OK);
-    CHECK_EQUAL(sqlite3_close(db), SQLITE_OK);
+    const int64_t cell_id = make_file(which, 2, seeds, "squall: 2\n");
     struct results *results = open_file(which);
     for (; *seeds != 0; seeds++) {
-        add_run(results, cell_id, *seeds, 1, *seeds * 77);
         CHECK(results_add_recheck(results, cell_id, *seeds, *seeds * 77, 1, NULL));
     }
     CHECK(results_close(results, NULL));
+    name_file(path, which);
+    CHECK_EQUAL(sqlite3_open(path, &db), SQLITE_OK);
+    char **updates = NULL;
+    int count = 0;
+    CHECK_EQUAL(
+        sqlite3_get_table(db,
+                          "SELECT 'UPDATE '||t.name||' SET run_id=-run_id' FROM sqlite_schema "
+                          "t, pragma_table_info(t.name) c WHERE t.type='table' AND "
+                          "c.name='run_id' UNION ALL SELECT 'PRAGMA user_version=1'",
+                          &updates, &count, NULL, NULL),
+        SQLITE_OK);
+    for (int i = 1; i <= count; i++) {
+        CHECK_EQUAL(sqlite3_exec(db, updates[i], NULL, NULL, NULL), SQLITE_OK);
+    }
+    sqlite3_free_table(updates);
+    CHECK_EQUAL(sqlite3_close(db), SQLITE_OK);
 }
 
 TEST(shard, files_of_both_versions_are_merged_into_either)
@@ -273,10 +283,10 @@ TEST(shard, files_of_both_versions_are_merged_into_either)
     static const uint64_t some[] = {2, 3, 5, 0};
     static const uint64_t others[] = {1, 3, 4, 6, 0};
     char digests[4][17];
-    make_file('a', 1, all, "squall: 1\n");
+    make_file('a', 1, all, "squall: 2\n");
     make_older_file('b', some);
-    make_file('c', 2, others, "squall: 1\n");
-    make_file('d', 2, all + 6, "squall: 1\n");
+    make_file('c', 2, others, "squall: 2\n");
+    make_file('d', 2, all + 6, "squall: 2\n");
     make_older_file('e', all + 6);
     make_older_file('f', all);
     for (uint32_t i = 0; i < 4; i++) {
@@ -293,15 +303,16 @@ TEST(shard, files_of_both_versions_are_merged_into_either)
         CHECK(results_close(results, NULL));
     }
     CHECK_TEXT(digests[1], digests[0]);
-    CHECK_TEXT(digests[2], digests[3]);
+    CHECK_TEXT(digests[2], digests[0]);
+    CHECK_TEXT(digests[3], digests[0]);
     remove_files("abcdef");
 }
 
 TEST(shard, one_seed_with_two_digests_on_two_machines_is_nondeterminism)
 {
     static const uint64_t seeds[] = {1, 2, 0};
-    const int64_t cell_id = make_file('a', 2, seeds, "squall: 1\n");
-    make_file('b', 2, seeds + 1, "squall: 1\n");
+    const int64_t cell_id = make_file('a', 2, seeds, "squall: 2\n");
+    make_file('b', 2, seeds + 1, "squall: 2\n");
     struct results *results = open_file('b');
     add_run(results, cell_id, 1, 1, 5);
     CHECK(merge(results, 'a', NULL));
@@ -315,8 +326,8 @@ TEST(shard, files_of_another_scenario_are_refused_and_change_nothing)
 {
     static const uint64_t seeds[] = {1, 2, 0};
     struct err err = {0};
-    make_file('a', 2, seeds, "squall: 1\nrate: 5\n");
-    make_file('b', 2, seeds, "squall: 1\nrate: 6\n");
+    make_file('a', 2, seeds, "squall: 2\nrate: 5\n");
+    make_file('b', 2, seeds, "squall: 2\nrate: 6\n");
     struct results *results = open_file('b');
     CHECK(!merge(results, 'a', &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
@@ -338,8 +349,8 @@ TEST(shard, what_nobody_needs_is_taken_away_with_its_sums)
     static const uint64_t last = 3;
     char digests[2][17];
     uint64_t dropped = 0;
-    const int64_t cell_id = make_file('a', 2, all, "squall: 1\n");
-    make_file('b', 1, few, "squall: 1\n");
+    const int64_t cell_id = make_file('a', 2, all, "squall: 2\n");
+    make_file('b', 1, few, "squall: 2\n");
     struct results *results = open_file('a');
     struct results *whole = open_file('b');
     CHECK(merge_drop(results, cell_id, is_early, &last, &dropped, NULL));

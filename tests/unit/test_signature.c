@@ -5,6 +5,7 @@
 
 #include "analysis/run/result.h"
 #include "sim/base/rng.h"
+#include "sim/migrate/steps.h"
 #include "tests/unit/harness.h"
 
 #include <string.h>
@@ -15,7 +16,7 @@ static const char *of(const char *check, const char *message)
     static struct signature signatures[2];
     static uint32_t turn;
     struct signature *signature = &signatures[turn++ % 2];
-    *signature = signature_of_stored(check, message);
+    *signature = migrate_signature(check, message);
     return signature->text;
 }
 
@@ -158,13 +159,6 @@ TEST(signature, any_message_gives_one_line_that_matches_itself)
         CHECK(strchr(signature, '\n') == NULL);
         CHECK(signature_matches(signature, signature));
     }
-}
-
-TEST(signature, an_entry_may_quote_a_masked_secret)
-{
-    const char *masked = "process.runs exit:1 no database *** found";
-    CHECK(signature_matches("process.runs exit:1 no database production found", masked));
-    CHECK(!signature_matches("process.runs exit:1 no table production found", masked));
 }
 
 #define LOST_CALLS "requests-recover worker missing-calls worker/db1:6379 "

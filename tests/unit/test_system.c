@@ -47,7 +47,7 @@ static const char tiers[] = "name: tiers\n"
 
 TEST(canonical, reads_back_what_the_normaliser_writes)
 {
-    static const char text[] = "squall: 1\n"
+    static const char text[] = "squall: 2\n"
                                "description: \"a\\x09b \\\"c\\\" \\\\d\\n\\N\\L\\P\"\n"
                                "empty: {}\n"
                                "list: [a, \"b, c\", 3%]\n"

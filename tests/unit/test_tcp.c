@@ -35,10 +35,9 @@ static void timer_sends(struct sq_env *env, uint64_t tag)
     }
 }
 
-static void note_number(struct sq_env *env, sq_node from, const void *data, size_t size)
+static void note_number(struct sq_env *env, sq_node, const void *data, size_t size)
 {
     uint64_t number = 0;
-    (void)from;
     memcpy(&number, data, size);
     note(env, number);
 }
@@ -298,9 +297,8 @@ TEST(tcp, the_closing_audit_waits_for_no_doubled_timer)
 static struct sq_operation done[NOTES_MAX];
 static uint32_t done_count;
 
-static void keep_done(void *context, const struct sq_operation *operation)
+static void keep_done(void *, const struct sq_operation *operation)
 {
-    (void)context;
     if (done_count < NOTES_MAX) {
         done[done_count++] = *operation;
     }
@@ -308,9 +306,8 @@ static void keep_done(void *context, const struct sq_operation *operation)
 
 static const struct sq_observer watcher = {.on_complete = keep_done};
 
-static void note_request(struct sq_env *env, const struct sq_request *request)
+static void note_request(struct sq_env *env, const struct sq_request *)
 {
-    (void)request;
     note(env, 0);
 }
 

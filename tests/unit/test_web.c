@@ -11,17 +11,15 @@ struct server {
     const char *reply;
 };
 
-static struct survey_reply answer(struct survey_visit *visit, const struct survey_node *node,
-                                  uint16_t port, const char *request)
+static struct survey_reply answer(struct survey_visit *visit, const struct survey_node *, uint16_t,
+                                  const char *)
 {
     const char *reply = ((struct server *)visit)->reply;
-    (void)node, (void)port, (void)request;
     return (struct survey_reply){.data = reply, .size = strlen(reply)};
 }
 
-static void skip_wait(struct survey_visit *visit, int64_t ns)
+static void skip_wait(struct survey_visit *, int64_t)
 {
-    (void)visit, (void)ns;
 }
 
 TEST(web, reads_responses)

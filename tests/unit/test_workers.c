@@ -63,9 +63,8 @@ static void keep_outcome(void *context, const struct delivery *delivery)
     outcomes->seeds[outcomes->delivered++] = delivery->order.seed;
 }
 
-static void do_nothing(void *context)
+static void do_nothing(void *)
 {
-    (void)context;
 }
 
 static bool is_stopped(void *context)

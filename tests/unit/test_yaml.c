@@ -130,11 +130,11 @@ TEST(yaml, merge_keys_bring_what_is_not_written)
     check_refused_text("a: &a {<<: *a}\n", "too-many 1:8");
 }
 
-/* The text in UTF-16, behind a byte order mark when `has_mark`. */
-static size_t encode_utf16(const char *text, bool is_little, bool has_mark, char *out)
+/* The text in UTF-16, behind a byte order mark. */
+static size_t encode_utf16(const char *text, bool is_little, char *out)
 {
     size_t size = 0;
-    for (const char *at = has_mark ? text - 1 : text; at < text || *at != '\0'; at++) {
+    for (const char *at = text - 1; at < text || *at != '\0'; at++) {
         const unsigned code = at < text ? 0xfeff : (unsigned char)*at;
         out[size + (is_little ? 0 : 1)] = (char)(code & 0xff);
         out[size + (is_little ? 1 : 0)] = (char)(code >> 8);
@@ -149,10 +149,10 @@ TEST(yaml, encodings_of_windows_are_read)
                "a: 1\r\nb: 2\r\n",
                "{a: 1, b: 2}");
     check_flow("\xef\xbb\xbf# text\n---\na: 1\n", "{a: 1}");
-    for (int kind = 0; kind < 4; kind++) {
+    for (int kind = 0; kind < 2; kind++) {
         static const char text[] = "\0a: caf\xe9\r\nb: 2\n";
         char bytes[64];
-        size_t size = encode_utf16(text + 1, (kind & 1) != 0, (kind & 2) != 0, bytes);
+        size_t size = encode_utf16(text + 1, kind != 0, bytes);
         const struct yaml_node *root = parse_bytes(bytes, size);
         REQUIRE(root != NULL);
         CHECK_TEXT(yaml_find(root, "a")->text, "caf\xc3\xa9");
@@ -162,12 +162,14 @@ TEST(yaml, encodings_of_windows_are_read)
         CHECK_EQUAL(diag.entries[0].place.line, 2);
         release();
     }
-    const char pair[] = "a\0:\0 \0\x3d\xd8\x00\xde"; /* U+1F600 */
-    const struct yaml_node *root = parse_bytes(pair, 10);
+    const char pair[] = "\xff\xfe"
+                        "a\0:\0 \0\x3d\xd8\x00\xde"; /* U+1F600 */
+    const struct yaml_node *root = parse_bytes(pair, 12);
     REQUIRE(root != NULL);
     CHECK_TEXT(yaml_find(root, "a")->text, "\xf0\x9f\x98\x80");
     release();
-    check_refused(pair, 8, "invalid-encoding 1:4 | UTF-16");
+    check_refused(pair, 10, "invalid-encoding 1:4 | UTF-16");
+    check_refused(pair + 2, 10, "invalid-encoding 1:1 | UTF-8");
     check_refused("a: \xe9\n", 5, "invalid-encoding 1:4 | 0xe9 | UTF-8");
 }
 

@@ -11,6 +11,7 @@
 
 static struct arena arena;
 static struct diag diag;
+static bool ignores_demands; /* of the next compile_text */
 static struct scenario *scenario;
 static struct run_spec spec;
 
@@ -19,6 +20,7 @@ static inline bool compile_text(const char *text, const struct catalog *catalog)
 {
     arena_init(&arena);
     diag_init(&diag);
+    diag.ignores_demands = ignores_demands;
     spec = (struct run_spec){0};
     scenario = scenario_parse("t.yaml", text, strlen(text), catalog, &diag);
     return scenario != NULL && scenario_compile(scenario, NULL, 0, &arena, &spec, &diag);

@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: verdict-degraded
 description: >
   A server that loses half of its capacity for good and turns away what it cannot do: three quarters of the load are
@@ -11,19 +11,20 @@ system:
   options: {serviceTime: 3333333ns, serviceLaw: deterministic, queueLimit: 50}
   host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
-  default: {latency: 0s, bandwidth: unlimited}
+  default: {latency: 0s, bandwidth: unlimited, transport: datagram}
   clients: {latency: 0s, bandwidth: unlimited}
 load:
   application:
     executor: constant-arrival-rate
     rate: 200/s
     arrivals: uniform
-    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%}
+    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%, scrambled: false}
 client:
   deadline: none
   timeout: 1s
   lateAnswers: ignore
   retry: {maxAttempts: 1}
+  callers: 1
 faults:
   - {name: outage, kind: StressChaos, action: capacity, mode: all, at: 20s, factor: 50%, duration: forever}
 metastability: {trigger: outage, probe: {kind: retries-off, for: 60s}, within: 60s}

@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: verdict-did-not-recover
 description: >
   The retry storm of metastable.yaml without a probe. Its label stays open, and the run must still fail.
@@ -10,19 +10,20 @@ system:
   options: {serviceTime: 3333333ns, serviceLaw: deterministic, queueLimit: 1000}
   host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
-  default: {latency: 0s, bandwidth: unlimited}
+  default: {latency: 0s, bandwidth: unlimited, transport: datagram}
   clients: {latency: 0s, bandwidth: unlimited}
 load:
   application:
     executor: constant-arrival-rate
     rate: 280/s
     arrivals: uniform
-    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%}
+    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%, scrambled: false}
 client:
   deadline: none
   timeout: 1s
   lateAnswers: ignore
   retry: {maxAttempts: 2, backoff: none, retryOn: [timeout]}
+  callers: 1
 faults:
   - {name: outage, kind: NodeChaos, action: pause, mode: all, at: 20s, duration: 10s}
 metastability: {trigger: outage, probe: {kind: none}, within: 60s}

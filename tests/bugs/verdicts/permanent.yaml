@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: verdict-permanent
 description: >
   A server that is killed and never started again. No relief of the load brings it back: permanent, not metastable.
@@ -10,19 +10,20 @@ system:
   options: {serviceTime: 3333333ns, serviceLaw: deterministic, queueLimit: 1000}
   host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
-  default: {latency: 0s, bandwidth: unlimited}
+  default: {latency: 0s, bandwidth: unlimited, transport: datagram}
   clients: {latency: 0s, bandwidth: unlimited}
 load:
   application:
     executor: constant-arrival-rate
     rate: 280/s
     arrivals: uniform
-    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%}
+    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%, scrambled: false}
 client:
   deadline: none
   timeout: 1s
   lateAnswers: ignore
   retry: {maxAttempts: 2, backoff: none, retryOn: [timeout]}
+  callers: 1
 faults:
   - {name: outage, kind: NodeChaos, action: kill, mode: all, at: 20s, duration: forever}
 metastability: {trigger: outage, probe: {kind: retries-off, for: 60s}, within: 60s}

@@ -10,7 +10,6 @@ in_terminal()
 }
 expect 0 '^time.limit: duration' 'default: 1m' -- squall explain time.limit
 snapshot key
-expect 0 " 1 .*'violations'.*'failures'" -- squall explain thresholds
 expect 0 '^client.retry.budget.capacity: integer' capacity -- squall explain --all client.retry
 expect 0 '^client.retry: mapping' '^  budget  +[A-Z]' '!capacity' -- in_terminal squall explain client.retry
 expect 0 '^client.retry.budget.capacity: integer' -- squall explain client.retry

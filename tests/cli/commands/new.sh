@@ -13,9 +13,9 @@ while read -r question code answer; do
     expect "$code" "$answer" '!warning' -- squall run "$question.yaml"
 done <<'EOF'
 lost-writes 1 ✗ always +no-lost-acked-write
-comes-back 1 ✗ never +metastable .* 3 [a-z]+ 3
+overload-recovery 1 ✗ never +metastable .* 3 [a-z]+ 3
 replicas 99 ✓ downtime.*nodes=3$
-gate 0 ✓ eventually recovers
+ci-gate 0 ✓ eventually recovers
 EOF
 expect 0 '^PASS' -- squall run lost-writes.yaml --set system.options.synchronous=full --out full
 sed 's/^seeds: 1/seeds: 3/' lost-writes.yaml >later.yaml
@@ -27,8 +27,8 @@ holds 'no story of a long run among few' [ "$(rows out/lost-writes/results.sqlit
 expect 1 -- squall run lost-writes.yaml
 holds 'a story of a long run among many' [ "$(rows out/lost-writes/results.sqlite 'SELECT count(*) FROM story')" != 0 ]
 expect 0 '^0x0000000000000009$' -- squall completion bash -- squall replay lost-writes --seed 0x
-expect_outcome 0 '.cells[0].arms.stable == 3' -- squall run comes-back.yaml --set client.retry.maxAttempts=1
-expect_outcome 3 '.runs == 0' '.claims[.answer.claim].kind == "seeds"' -- squall run comes-back.yaml --time-budget 0s --out none
+expect_outcome 0 '.cells[0].arms.stable == 3' -- squall run overload-recovery.yaml --set client.retry.maxAttempts=1
+expect_outcome 3 '.runs == 0' '.claims[.answer.claim].kind == "seeds"' -- squall run overload-recovery.yaml --time-budget 0s --out none
 snapshot no-runs
 mkdir recipe
 echo mine >recipe/http_client.py
@@ -36,13 +36,11 @@ expect 0 'squall run recipe/web.yaml --allow-processes$' -- squall new http-serv
 snapshot scripts
 holds 'a missing script is created' test -s recipe/http_service.py
 holds 'a script is never overwritten' grep -qx mine recipe/http_client.py
-holds 'a former name is the name of its scenario' grep -qx 'name: comes-back' comes-back.yaml
-expect 0 'squall run overload-recovery.yaml' -- squall new overload-recovery
-expect 0 'squall run asked.yaml' -- squall new 'will it come back' asked.yaml # not squall's wording
+expect 2 @unknown-value overload-recovery -- squall new comes-back
 expect 2 @unknown-value "''" -- squall new ''
-echo mine >gate.yaml
-expect 2 @protected-file "'gate.yaml'" -- squall new gate
-holds 'a file is never overwritten' grep -qx mine gate.yaml
+echo mine >ci-gate.yaml
+expect 2 @protected-file "'ci-gate.yaml'" -- squall new ci-gate
+holds 'a file is never overwritten' grep -qx mine ci-gate.yaml
 expect 0 "squall run 'My Store.yaml'" -- squall new 'does my store lose writes' 'My Store.yaml'
 holds 'a scenario has the name of its file' grep -qx 'name: my-store' 'My Store.yaml'
 expect 2 @unknown-value=replicas '  squall new replicas' -- squall new replica

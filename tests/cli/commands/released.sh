@@ -1,5 +1,5 @@
 #!/bin/bash
-# The scenarios, options, results and JSON of earlier releases, as tests/released/record.sh recorded them.
+# The stored data of every release, and the scenarios, options and JSON of the last one, as tests/released/record.sh recorded them.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -31,44 +31,105 @@ views()
     sqlite3 "$1/results.sqlite" "SELECT s.name, c.name FROM sqlite_schema s, pragma_table_info(s.name) c WHERE s.type = 'view'" | sort
 }
 
-for recorded in "$root"/tests/released/*/recorded.tar.gz; do
-    rm -rf "$work/old" "$work/new"
-    mkdir "$work/old" "$work/new"
-    tar -C "$work/old" -xzf "$recorded"
-    cd "$work/new" || exit 2
-    cp -R ../old/scenarios .
+# unpack RELEASE: its files go to old/, which becomes the directory.
+unpack()
+{
+    cd "$work" || exit 2
+    rm -rf old new
+    mkdir old new
+    tar -C old -xzf "$1/recorded.tar.gz"
+    cd old || exit 2
+}
 
-    "$root/tests/released/record.sh" --options "$squall_path" >options
-    expect 0 '!.' -- env LC_ALL=C comm -23 ../old/options options
+# as_recorded NAME DIRECTORY: the gate of DIRECTORY has the values that were recorded for NAME. The digests of 0.1.0 to 0.3.0 change,
+# because they cover the ids of runs and the signatures.
+as_recorded()
+{
+    local filter=.
+    [[ $release != */0.[1-3].0 ]] || filter='del(.outcomes[].digest)'
+    jq "$filter" "$1.json" >wanted.txt
+    squall gate "$2" --format json >gate.txt 2>"$log"
+    covers wanted.txt gate.txt values
+}
 
-    # Other topics cover the files that still ship unchanged.
-    for file in scenarios/*/*.yaml; do
-        cmp -s "$file" "$root/$file" || expect 0 -- squall check "$file"
-    done
+# totals DIRECTORY: the sums that a merge must keep.
+totals()
+{
+    rows "$1/results.sqlite" 'SELECT count(*), (SELECT total(n) FROM hist), (SELECT total(hits) FROM probe),
+        (SELECT total(comparisons) FROM check_count) FROM run'
+}
 
-    number=0
-    while read -r -u 3 -a words; do
-        number=$((number + 1))
-        if [[ ${words[*]} = *servers/* ]] && ! has_programs; then
-            skip "${words[*]}" 'the build omits the model process'
-            continue
-        fi
-        squall "${words[@]}" >"$number.json" 2>"$log"
-        covers "../old/$number.json" "$number.json"
-    done 3<"${recorded%/*}/commands"
-
-    cd ../old || exit 2
+mapfile -t releases < <(printf '%s\n' "$root"/tests/released/*.0 | sort -V)
+for release in "${releases[@]}"; do
+    unpack "$release"
     for results in */results.sqlite; do
         name=${results%/*}
-        squall gate "$name" --format json >gate.txt 2>"$log"
-        covers "$name.json" gate.txt values
-        expect 0 -- squall merge "../new/merged-$name" "$name"
-        stored "../new/merged-$name" 'SELECT count(*) FROM run' "$(rows "$results" 'SELECT count(*) FROM run')"
-        [ ! -d "../new/$name" ] || expect 0 '!.' -- comm -23 <(views "$name") <(views "../new/$name")
+        cp "$results" before.sqlite
+        as_recorded "$name" "$name"
+        expect 0 -- squall merge "merged-$name" "$name"
+        holds "$release: the merge of $name has its totals" [ "$(totals "merged-$name")" = "$(totals "$name")" ]
+        expect 0 -- squall report "$name"
+        holds "$release: a reader has changed $name" cmp before.sqlite "$results"
+        holds "$release: $name keeps its views" [ -z "$(comm -23 <(views "$name") <(views "merged-$name"))" ]
+        expect_outcome 0 '.runs == 4' -- squall run ../tiny.yaml --out "$name" -j1
+        stored "$name" "SELECT count(*)-4, (SELECT * FROM pragma_integrity_check), (SELECT count(*) FROM pragma_foreign_key_check) FROM run" \
+            "$(rows before.sqlite 'SELECT count(*) FROM run')|ok|0"
     done
-    expect 0 -- squall report lost-writes
-    expect_outcome 0 '.runs == 3' -- squall run scenarios/storage/sync-off.yaml --seed 1..3 --out lost-writes --set expect=null \
-        --set system.options.synchronous=full --set system.options.journal=wal
-    stored lost-writes 'SELECT count(*) FROM run' 5
 done
+
+# ---------------------------------------------------------------------------------------------- interrupted migrations
+release=${releases[0]}
+unpack "$release"
+cp -R lost-writes original
+sqlite3 original/results.sqlite 'CREATE TABLE mine AS SELECT seed FROM run; CREATE VIEW v_mine AS SELECT * FROM mine JOIN run USING(seed)'
+# interrupted COMMAND...: the command stops a run while it migrates the results.
+interrupted()
+{
+    rm -rf cut
+    cp -R original cut
+    "$@" run ../tiny.yaml --out cut -j1 >"$log" 2>&1
+    as_recorded lost-writes cut
+    holds "$* leaves the old file" cmp original/results.sqlite cut/results.sqlite
+    expect 0 -- squall run ../tiny.yaml --out cut -j1
+    stored cut 'SELECT count(*) FROM v_mine JOIN violation USING(run_id)' "$(rows original/results.sqlite 'SELECT count(*) FROM violation')"
+}
+with_space() { (ulimit -f "$1" && squall "${@:2}"); }
+killed_at()
+{
+    gdb -nx -batch -ex "catch syscall $1" -ex "ignore 1 $2" -ex run -ex kill --args "$squall_path" "${@:3}"
+    [ -e cut/results.sqlite-journal ] || rm -r cut # the kill has missed the migration
+}
+interrupted with_space 8                                                    # for a part of the journal
+interrupted with_space $(($(stat -c %s original/results.sqlite) / 1024 + 8)) # for the journal, but not for the new tables
+natively interrupted killed_at pwrite64 20
+natively interrupted killed_at 'unlink unlinkat' 0 # the file is complete, but its journal remains
+
+# ---------------------------------------------------------------------------------------------- the last release
+release=${releases[-1]}
+unpack "$release"
+# Its regression seeds run beside the scenario's own, in their configurations. The stored text is the scenario in today's format.
+sqlite3 presets/results.sqlite "SELECT yaml || 'seeds: 7..7' FROM outcome" >presets.yaml
+expect 1 -- squall run presets.yaml --out regressions
+stored regressions "SELECT count(DISTINCT cell_id) FROM run WHERE seed='0x0000000000000001' AND verdict='fail'" 2
+cd ../new || exit 2
+cp -R ../old/scenarios .
+"$root/tests/released/record.sh" --options "$squall_path" >options
+grep -Ev '^(check (--upgrade|--in-place|-i)|predict --beside)$' ../old/options >kept # the changelog has their upgrade steps
+expect 0 '!.' -- env LC_ALL=C comm -23 kept options
+
+# Other topics cover the files that still ship unchanged.
+for file in scenarios/*/*.yaml; do
+    [ -L "$file" ] || cmp -s "$file" "$root/$file" || expect 0 -- squall check "$file"
+done
+
+number=0
+while read -r -u 3 -a words; do
+    number=$((number + 1))
+    if [[ ${words[*]} = *servers/* ]] && ! has_programs; then
+        skip "${words[*]}" 'the build omits the model process'
+    elif [[ ${words[*]} = *scenarios/* ]]; then
+        squall "${words[@]}" >"$number.json" 2>"$log"
+        covers "../old/$number.json" "$number.json"
+    fi
+done 3<"$release/commands"
 finish

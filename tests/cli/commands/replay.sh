@@ -20,16 +20,12 @@ expect_outcome 4 'is({expected_digest: "0123456789abcdef", identical: false, non
     squall replay tiny.yaml --seed 2 --expect-hash 0123456789abcdef
 snapshot other-digest no_numbers
 expect 2 @invalid-value "--expect-hash.*'12'" -- squall replay tiny.yaml --expect-hash 12
-# What is written goes before what ran; version 1 begins with seed 1, whatever the scenario's are; results of format 1 open.
+# What is written goes before what ran. A scenario begins with its first seed.
 cp -r out/tiny tiny
 sed 's/^seeds:.*/seeds: 5..9/' tiny.yaml >late-seeds.yaml
-expect 0 ' 0x0000000000000001: pass' -- squall replay late-seeds.yaml --out nowhere
+expect 0 ' 0x0000000000000005: pass' -- squall replay late-seeds.yaml --out nowhere
 expect 0 ' 0x0000000000000002: pass' -- squall replay tiny --seed 2 --set time.window=200ms --out nowhere
-python3 -c 'import sqlite3
-db = sqlite3.connect("tiny/results.sqlite")
-for table in "outcome_cell", "claim", "outcome":
-    db.execute("DROP TABLE " + table)
-db.commit()'
+sqlite3 tiny/results.sqlite 'DROP TABLE outcome_cell; DROP TABLE claim; DROP TABLE outcome; PRAGMA user_version=2'
 expect 0 '"identical":true' -- squall replay --format json tiny/results.sqlite --seed 2
 rm -r tiny
 # Thresholds of the cells that were not picked stay in what is stored.
@@ -122,7 +118,7 @@ expect 0 '^\{:type :invoke, :f :(read|write), :value \[[0-9]+ ' ' --model regist
     squall history tiny --seed 2
 expect 0 '^\{"type":"ok","f":"txn","value":\[\["r",[0-9]+,[0-9]+\]\],"process":' -- \
     squall history tiny.yaml --seed 0x2 --to json --model rw-register
-expect 0 ':f :write, :value [0-9]+, ' '!:value \[' -- squall history out/tiny --seed 2 --key 3
+expect 0 ':f :write, :value [0-9]+, ' '!:value \[' -- squall history out/tiny --seed 2 --key 4
 expect 0 '^squall: [1-9][0-9]* ' '!:type' -- squall history tiny --seed 2 -o tiny.edn
 expect 0 ':type :ok' -- squall history thresholds --seed 1
 expect 0 '!@default-configuration' ':type :ok' -- squall history thresholds --seed 1 --cell rate=60/s

@@ -8,7 +8,7 @@ squall run -q echo.yaml >"$log"
 
 # ---------------------------------------------------------------------------------------------- reports
 cat >formula.yaml <<'END'
-squall: 1
+squall: 2
 name: formula
 system: {model: raft, nodes: 3}
 availability:
@@ -32,9 +32,9 @@ expect 0 'formula  12 [^0-9]+ 20 ' -- timeout 60 squall report formula --seed 1.
 wait $!
 holds 'a watched page is complete in the end' sh -c '! grep -q "http-equiv=.refresh" out/formula/report/index.html'
 expect_outcome 0 'any(.shards[]; is({median: 1, worst: 0, least: 0, name: "shard-1"}) and (.whole * 3 | round) == 2
-    and (.out * 3 | round) == 1)' -- squall run thirty-shards --seed 1
+    and (.out * 3 | round) == 1)' -- squall run shard-placement-rack-loss --seed 1
 shows '100% +0% +66\.67% +33\.33%  shard-1 .* 0x1: 0%'
-expect 0 -- squall report thirty-shards
+expect 0 -- squall report shard-placement-rack-loss
 # A majority serves the clients, so nothing else tells that the third can no longer read its log.
 cat >gone.yaml <<'EOF'
 squall: 2
@@ -46,7 +46,7 @@ faults: [{name: dark, kind: NodeChaos, action: power-loss, selector: {node: n1},
 checks: [always: {invariant: no-lost-acked-write}]
 EOF
 expect_outcome 0 '.cells[0].gone | between(1; 5)' -- squall run gone.yaml --seed 1..5
-holds 'the page tells how the shards have served' grep -q 'id="shards"' out/thirty-shards/report/index.html
+holds 'the page tells how the shards have served' grep -q 'id="shards"' out/shard-placement-rack-loss/report/index.html
 
 # ---------------------------------------------------------------------------------------------- progress in a terminal
 env -u CI TERM=xterm script -qec 'squall run tiny.yaml --seed 1..100000 --time-budget 1s --out tty' /dev/null >tty.log </dev/null
@@ -58,7 +58,7 @@ holds 'and may wrap the others' [ "$(grep -o '\[?7l' tty.log | wc -l)" -eq "$(gr
 expect 0 'goodput +[0-9]+/s' '!rate=' -- squall try tiny.yaml
 expect 0 'rate=10/s +rate=90/s' 'checks +pass +pass' -- squall try tiny.yaml --set load.steady.rate=10/s --set load.steady.rate=90/s
 expect 2 @unknown-key=load -- squall try tiny.yaml --set lod.steady.rate=10/s
-expect 2 @unsupported-scenario -- squall try the-talk
+expect 2 @unsupported-scenario -- squall try any-replica-downtime
 
 # ---------------------------------------------------------------------------------------------- texts that steer a terminal
 scenario steer.yaml <<'END'

@@ -67,26 +67,17 @@ expect 4 @unknown-cause -- ./rebuilt replay known.yaml --seed 3
 expect 0 @changed-build "'known'.* 00000000deadbeef" -- squall run known.yaml
 simulated 30 out/known
 runs 0 known
-# Results from before there were identities, as commit 12339da has written them. Runs were judged in another way then, and
-# stay by themselves; what a fleet of machines comes to was not.
+# Runs without identities, as commit 12339da has written them, stay by themselves.
 rm -r out/known
-aged()
-{
-    sql 'DROP TABLE cell_identity' >/dev/null
-    sql 'DROP TABLE shard_plan' >/dev/null
-    sql 'UPDATE build SET version="0.1.0 (build 413c60ba888b7280)"' >/dev/null
-}
-fleet='availability={life: {mean: 99h}, repair: {mean: 1h}, estimator: crude}'
 squall run known.yaml --seed 1..5 >"$log" 2>&1
-aged
+sql 'DROP TABLE cell_identity' >/dev/null
+sql 'DROP TABLE shard_plan' >/dev/null
+sql 'UPDATE build SET version="0.1.0 (build 413c60ba888b7280)"' >/dev/null
+sql 'PRAGMA user_version=1' >/dev/null
 expect 0 '"identical":true' -- squall replay --format json known.yaml --seed 3
 expect 0 'report/index.html' -- squall report known
 runs 30 known
 expect 0 '^6$' -- sql 'SELECT count(*) FROM v_cell'
-rm -r out/known
-squall run known.yaml --seed 1..5 --set "$fleet" --set 'checks=[]' >"$log" 2>&1
-aged
-runs 15 known --set "$fleet" --set 'checks=[]'
 # A rebuilt plug-in, or a library that it brings with it, is other code.
 sed 's/known/built/; s/sqlite-single/.\/built.so/' known.yaml >built.yaml
 sed 's/= operation.value;/= kept(operation.value);/; s/^#define KEYS.*/&\nuint64_t kept(uint64_t value);/' \

@@ -111,7 +111,7 @@ expect 99 '✓ latency +p\(99\) < 250ms' '✗ latency +p\(50\) < 1us .*rate=60/s
 holds 'thresholds are stored' [ "$(rows out/thresholds/results.sqlite 'SELECT count(*) FROM threshold WHERE ok=0')" = 2 ]
 expect_outcome 3 'any(claims("threshold"); .open and .needed > 1000 and (.name | startswith("violations")))' -- \
     squall run thresholds.yaml --out th \
-    --set 'thresholds.latency=["p(99) < 250ms"]' --set 'thresholds.failures=["rate < 0.1% @ 95%"]'
+    --set 'thresholds.latency=["p(99) < 250ms"]' --set 'thresholds.violations=["rate < 0.1% @ 95%"]'
 expect 99 '✗ availability\{than:rate=60/s\} rate > 50% .* rate=40/s .* rate=60/s$' '✓ .* rate > -50%' -- \
     squall run thresholds.yaml --out th4 \
     --set 'thresholds={"availability{cell:rate=40/s,than:rate=60/s}": ["rate > 50%", "rate > -50%"]}'
@@ -125,7 +125,7 @@ expect 0 '!: rate=40/s .* rate=60/s ' -- squall run thresholds.yaml --out th2 --
 expect_outcome 0 '[.cells[].runs] == [4]' -- \
     squall run thresholds.yaml --out th3 --set 'thresholds={}' --set load.steady.rate=60/s
 
-# what was not answered is a failure; `squall: 1` calls by that name the seeds that violate a check
+# what was not answered is a failure, and a seed that fails a check is a violation
 scenario dead.yaml <<'END'
 time: {warmup: 1s, limit: 8s}
 system: {model: sqlite-single, nodes: 1}
@@ -134,18 +134,17 @@ faults: [{name: down, kind: NodeChaos, action: kill, mode: all, at: 3s, duration
 thresholds: {failures: ["rate < 1%"]}
 seeds: 1..2
 END
-expect 0 '✓ violations +rate < 1% ' '[0-9]+ connection-refused' -- squall run dead.yaml
-sed 's/squall: 1/squall: 2/; s/name: dead/name: dead2/' dead.yaml >dead2.yaml
-expect 99 '✗ failures +rate < 1% .* 7[0-9]' -- squall run dead2.yaml
-expect 0 '✓ failures\{status:EIO\} rate < 1%' -- squall run dead2.yaml --out io --set 'thresholds={"failures{status:EIO}": ["rate < 1%"]}'
-expect 99 -- squall run dead2.yaml --out refused --set 'thresholds={"failures{status:connection-refused}": ["rate < 1%"]}'
+expect 0 '✓ violations +rate < 1% ' '[0-9]+ connection-refused' -- squall run dead.yaml --set 'thresholds={violations: ["rate < 1%"]}'
+expect 99 '✗ failures +rate < 1% .* 7[0-9]' -- squall run dead.yaml
+expect 0 '✓ failures\{status:EIO\} rate < 1%' -- squall run dead.yaml --out io --set 'thresholds={"failures{status:EIO}": ["rate < 1%"]}'
+expect 99 -- squall run dead.yaml --out refused --set 'thresholds={"failures{status:connection-refused}": ["rate < 1%"]}'
 expect 2 @unknown-value=timeout "'timout'" -- \
-    squall run dead2.yaml --set 'thresholds={"failures{status:timout}": ["rate < 1%"]}'
-expect 2 @cannot-fail "'rate <= 100%'" -- squall check dead2.yaml --set 'thresholds.failures=["rate <= 100%"]'
-expect 0 @cannot-fail "warning: .*'p\(99\) > 0ms'" -- squall check dead.yaml --set 'thresholds.latency=["p(99) > 0ms"]'
+    squall run dead.yaml --set 'thresholds={"failures{status:timout}": ["rate < 1%"]}'
+expect 2 @cannot-fail "'rate <= 100%'" -- squall check dead.yaml --set 'thresholds.failures=["rate <= 100%"]'
+expect 2 @cannot-fail "'p\(99\) > 0ms'" -- squall check dead.yaml --set 'thresholds.latency=["p(99) > 0ms"]'
 
 expect 2 @unknown-observation=raft.commit-us -- \
-    squall check dead2.yaml --set system.model=raft --set 'thresholds={"gauge{name:raft.comit-us}": ["max < 9"]}'
+    squall check dead.yaml --set system.model=raft --set 'thresholds={"gauge{name:raft.comit-us}": ["max < 9"]}'
 expect 0 '✓ always +raft.vote-once ' '✓ always +raft.log-matching ' '✓ always +raft.stays-available ' '!linearizable' -- \
     squall run tiny.yaml --out all --set system='{model: raft, nodes: 3}' --set time.limit=6s --set 'checks=[{always: {invariant: raft.*}}]'
 

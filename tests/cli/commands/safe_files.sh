@@ -135,9 +135,9 @@ ln -s later.txt dangling
 expect 0 -- squall trace out/store -o dangling
 holds 'a dangling link gets its target' sh -c '[ -L dangling ] && [ -s later.txt ]'
 
-expect 0 'File too large' -- sh -c '(ulimit -f 0; squall new gate 2>&1) | cat'
-holds 'a failed new leaves no file' [ ! -e gate.yaml ]
-expect 0 -- squall new gate
+expect 0 'File too large' -- sh -c '(ulimit -f 0; squall new ci-gate 2>&1) | cat'
+holds 'a failed new leaves no file' [ ! -e ci-gate.yaml ]
+expect 0 -- squall new ci-gate
 rm out/latest
 echo notes >out/latest
 expect 0 -- squall run -q -j1 tiny.yaml --seed 1
@@ -154,75 +154,5 @@ system: {model: process, nodes: 1, options: {command: [python3, ./node.py]}}
 load: {web: {rate: 1/s}}
 END
 expect 2 @protected-input "'node.py'" -- squall run program.yaml --allow-processes --format json=node.py
-
-# ---------------------------------------------------------------------------------------------- check --upgrade
-family()
-{
-    rm -rf family
-    mkdir family
-    printf 'squall: 1\nname: base\nsystem: {model: server, nodes: 1}\nload: {web: {rate: 50/s}}\n' >family/base.yaml
-    cat >family/slow.yaml <<'END'
-# Takes its version from the base.
-extends: base.yaml
-name: slow
-faults: [{name: delay, kind: NetworkChaos, action: delay, clients: true, delay: 90ms, at: 12s, duration: 2s}]
-END
-    { echo 'squall: 1'; sed 's/name: slow/name: stated/' family/slow.yaml; } >family/stated.yaml
-}
-meaning()
-{
-    for file in "$@"; do
-        squall check --normalise "$file" 2>/dev/null
-    done
-}
-family
-meaning family/*.yaml >meant
-for order in 'base slow stated' 'stated slow base' 'slow' 'slow base'; do
-    family
-    # shellcheck disable=SC2046,SC2086
-    expect 0 '!@upgrade-changes-meaning' -- squall check --upgrade --in-place $(printf 'family/%s.yaml ' $order)
-    meaning family/*.yaml >"means"
-    holds "an upgrade of $order keeps every meaning" cmp meant means
-done
-holds 'the version becomes the first key' [ "$(sed -n 2p family/slow.yaml)" = 'squall: 2' ]
-family
-expect 0 @upgrade-changes-meaning "slow.yaml: warning: .*'family/base.yaml'.*'squall: 1'" \
-    @upgraded-base 'stated.yaml: warning' -- \
-    squall check --upgrade --in-place family/base.yaml
-family
-echo 'typo: 1' >>family/slow.yaml
-expect 2 @upgrade-blocked "base.yaml .*'family/slow.yaml'" -- squall check --upgrade --in-place family/*.yaml
-holds 'the base of an invalid file stays' grep -q '^squall: 1' family/base.yaml
-
-# The upgrade removes keys without effect, but not one that an extending file needs.
-family
-echo 'client: {retry: {backoff: exponential}}' >>family/base.yaml
-cp family/base.yaml idle.yaml
-expect 0 -- squall check --upgrade --in-place family/*.yaml
-holds 'the base is upgraded' grep -q '^squall: 2' family/base.yaml
-family
-cp idle.yaml family/base.yaml
-echo 'client: {retry: {maxAttempts: 3}}' >>family/slow.yaml
-expect 2 @upgrade-changes-meaning "'family/slow.yaml'" -- squall check --upgrade --in-place family/*.yaml
-
-# Line endings, JSON and encodings stay.
-printf 'squall: 1\nname: a\ndescription: größe 😀\nsystem:\n  model: server\nload:\n  web:\n    rate: 50/s\n' >plain.yaml
-squall check --upgrade plain.yaml >upgraded.yaml 2>"$log"
-for form in "sed 's/\$/\r/'" 'iconv -t UTF-16' 'iconv -t UTF-16BE' "sed '1s/^/\xef\xbb\xbf/'"; do
-    sh -c "$form" <plain.yaml >form.yaml
-    sh -c "$form" <upgraded.yaml >wanted.yaml
-    expect 0 -- squall check --upgrade --in-place form.yaml
-    holds "an upgrade keeps the form of $form" cmp form.yaml wanted.yaml
-done
-for indent in None 2; do
-    python3 -c "import json
-print(json.dumps({'squall': 1, 'name': 'a', 'system': {'model': 'server'}, 'load': {'web': {'rate': '50/s'}},
-                  'thresholds': {'failures': 'rate < 1%'}}, indent=$indent))" >form.json
-    meaning form.json >meant
-    expect 0 -- squall check --upgrade --in-place form.json
-    holds 'JSON stays JSON' python3 -c 'import json; assert json.load(open("form.json"))["squall"] == 2'
-    meaning form.json >means
-    holds 'and keeps its meaning' cmp meant means
-done
 
 finish

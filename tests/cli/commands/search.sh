@@ -21,7 +21,6 @@ mkdir -p scenarios/storage scenarios/start scenarios/mine
 printf 'name: plain\ndescription: First sentence. It mentions a wombat.\n' >scenarios/start/plain.yaml
 printf 'name: best\nformerName: olden\nsummary: Loses data at a fail-over\ndescription: More on it.\nlabels: {recommended: "yes"}\n' \
     >scenarios/storage/best.yaml
-ln -s best.yaml scenarios/storage/olden.yaml
 printf 'name: long\nsummary: "%s \\e[31m"\n' "$(seq -s ' word' 80)" >scenarios/storage/long.yaml
 printf 'name: [\n' >scenarios/mine/broken.yaml
 
@@ -69,7 +68,7 @@ expect 0 'scenarios/compose/shop/shop.yml' -- env -C "$root" squall explain comp
 
 # ---------------------------------------------------------------------------------------------- explain
 expect 0 ' best \(scenarios/storage/best.yaml\)' 'Loses data' 'More on it' -- squall explain best
-expect 0 'More on it' -- squall explain olden
+expect 0 '^  best ' -- squall explain olden
 expect 0 'word80 \\x1b' '!^.{101}' -- squall explain scenarios/storage/long.yaml
 expect 0 '^  plain ' '!^  client.timeout ' -- squall explain wombat
 snapshot only-a-scenario

@@ -39,8 +39,8 @@ expect 0 -- part --shard 1/2 --set load.steady.rate=60/s
 expect 2 @different-campaign "'rate: 60/s'.*'rate: .*--restart" -- squall merge other parts/shard-1-of-2
 expect 2 @different-campaign "'1\.\.20'.*'1\.\.5'" -- squall merge alone alone parts/shard-1-of-3
 snapshot other-seeds
-expect 2 @unsupported-results -- sh -c 'cp -r at-once old && python3 -c "import sqlite3
-with sqlite3.connect(\"old/results.sqlite\") as old: old.execute(\"DROP TABLE outcome\")" && squall merge new old'
+expect 2 @missing-results -- sh -c 'cp -r at-once old && python3 -c "import sqlite3
+with sqlite3.connect(\"old/results.sqlite\") as old: old.execute(\"DELETE FROM outcome\")" && squall merge new old'
 expect 2 @unknown-shard -- env -u CI_NODE_TOTAL squall run tiny.yaml --shard auto
 expect 2 @invalid-shard "'4/3'" -- squall run tiny.yaml --shard 4/3
 # The jobs that start them; words of the user's stay what they are.
@@ -55,7 +55,7 @@ expect 2 @unknown-format=sbatch -- squall plan two.yaml --export sbach
 expect 2 @too-many ' 256 ' -- squall plan two.yaml --export github --shards 300
 # Shards cannot know when an estimate is precise enough; their rounds end where one machine would have stopped.
 cat >rounds.yaml <<'EOF'
-squall: 1
+squall: 2
 name: rounds
 system: {model: server, nodes: 3}
 availability: {life: {mean: 99h}, repair: {mean: 1h}, services: [{name: writes}], estimator: restart, precision: {halfWidth: 1.5%}}

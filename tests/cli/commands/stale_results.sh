@@ -113,7 +113,7 @@ expect 2 @unfinished-campaign -- squall merge killed/store
 
 # A file that an earlier squall merged has no record of its shards.
 cp -r good earlier
-sql earlier/store/results.sqlite 'DROP TABLE shard_seen'
+sql earlier/store/results.sqlite 'DROP TABLE shard_seen; PRAGMA user_version=2'
 expect 0 '^PASS' -- squall gate earlier/store
 shards 2 --out earlier/store --seed 1..4
 expect 3 @stale-results -- squall gate earlier/store

@@ -33,7 +33,7 @@ END
 # Defaults that depend on a swept key: key count, read proportion, and all that a preset sets.
 echo 'sweep: {load.web.workload.type: [register, counter, queue]}' | sweep types
 replays types 3
-expect 0 ' append [0-9]+ .* 0' -- squall trace stored --seed 1 --cell type=queue
+expect 0 ' append [0-9]+ .* [0-9]' -- squall trace stored --seed 1 --cell type=queue
 expect 0 ' --model queue$' -- squall history stored --seed 1 --cell type=queue
 expect 0 ' linearizable' -- squall pinpoint stored --seed 1 --cell type=queue -j1 -n 2
 expect 0 'type: queue' '!recordCount: 1000' -- squall shrink stored --seed 1 --cell type=queue -j1 -q --max-runs 20 # not squall's wording

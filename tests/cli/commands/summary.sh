@@ -34,7 +34,7 @@ sweep: {client.timeout: [$(seq -s 'ms, ' 101 140)ms]}
 seeds: 1
 END
 thresholds="thresholds={latency: [$(seq -f '"p(%g) < 1us"' -s ', ' 50 60)]}"
-idle="faults=[$(seq -f '{name: late-%g, kind: NetworkChaos, action: loss, loss: 0.0001%%, at: 100ms, duration: 1us}' -s ', ' 9)]"
+idle="faults=[$(seq -f '{name: late-%g, kind: NetworkChaos, action: loss, clients: true, loss: 0.0001%%, at: 100ms, duration: 1us}' -s ', ' 9)]"
 kill='faults=[{name: kill, kind: NodeChaos, action: kill, at: 500ms, duration: 100ms}]'
 
 fits 'a large sweep that passes' squall run crowded.yaml --out pass

@@ -149,7 +149,8 @@ check run.json 'p["store"]["package"] == "store-server" and {"kernel", "glibc", 
 forget()
 {
     python3 -c 'import sqlite3, sys
-sqlite3.connect(sys.argv[1]).executescript("DROP TABLE input_package; DROP TABLE cell_program; DROP TABLE shard_host")' "$1/results.sqlite"
+sqlite3.connect(sys.argv[1]).executescript("DROP TABLE input_package; DROP TABLE cell_program; DROP TABLE shard_host;"
+                                           "PRAGMA user_version=2")' "$1/results.sqlite"
 }
 forget merged
 forget shards/shard-1-of-2

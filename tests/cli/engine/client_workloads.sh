@@ -49,5 +49,5 @@ known=(--set 'knownDefects=[{signature: log *, reason: redelivery}]')
 expect_outcome 0 'signatures | length > 0' -- workload log log "$twice" "${known[@]}"
 expect_outcome 1 'signatures | length == 2 and index("log") != null' -- workload log log "$twice"$'\n'"$lose" "${known[@]}"
 expect 1 -- workload set set "$twice"
-expect 0 -- workload set set "$twice" --set 'knownDefects=[{signature: set, reason: the released signature}]'
+expect 0 -- workload set set "$twice" --set 'knownDefects=[{signature: set, reason: all duplicates}]'
 finish

@@ -59,8 +59,8 @@ expect 2 @inapplicable-key "'crashAt'.*'kill'" -- squall check killed.yaml
 # ---------------------------------------------------------------------------------------------- other orders of delivery
 last='question=who was last'
 expect 1 'taken-back: .* order [123] ' ' [123] \(--order\)' -- \
-    squall replay any-order --seed 1 --cell "$last"
-expect 1 'taken-back: .* order 0 ' -- squall replay any-order --seed 1 --cell "$last" --order 1
-expect 0 ': pass$' -- squall replay any-order --seed 1 --cell 'question=who has reported' --order 2
+    squall replay crdt-confluence --seed 1 --cell "$last"
+expect 1 'taken-back: .* order 0 ' -- squall replay crdt-confluence --seed 1 --cell "$last" --order 1
+expect 0 ': pass$' -- squall replay crdt-confluence --seed 1 --cell 'question=who has reported' --order 2
 
 finish

@@ -10,7 +10,7 @@ plugin -o symbol.so -DWITHOUT_SYMBOL "$root/tests/plugins/foreign.c"
 plugin -o shorter.so -DSHORTER "$root/tests/plugins/foreign.c"
 plugin -o boot.so -DWITHOUT_BOOT "$root/tests/plugins/foreign.c"
 plugin -o nothing.so -DNOTHING "$root/tests/plugins/foreign.c"
-plugin -o older.so "$root/tests/plugins/version-3/older.c"
+plugin -o older.so -DOLDER "$root/tests/plugins/foreign.c"
 
 # ---------------------------------------------------------------------------------------------- code that breaks
 # What ends a process is a finding of its node; the run goes on.
@@ -43,13 +43,11 @@ refused ./tiny.yaml 'invalid ELF header'
 refused ./symbol.so 'symbol.so.* squall_plugin_v1'
 abi=$(sed -n 's/^#define SQ_ABI_VERSION //p' "$root/sim/include/squall.h")
 refused ./foreign.so "ABI .* $((abi + 41)), .* $abi\b"
-refused ./shorter.so 'sq_model .* 16 '
+refused ./shorter.so 'sq_model .* 16\b'
 refused ./boot.so ' name .* boot '
 refused ./nothing.so 'squall_plugin_v1\(\) .* NULL'
 expect 0 'echo  ./mine.so \(1\)' '^PASS' -- squall run echo.yaml --set 'faults=[]' --out plain
-expect 0 'echo  ./older.so \(1\)' '✓ sometimes +older.forgot .* 4 ' '^PASS' -- squall run echo.yaml \
-    --set system.model=./older.so --set 'faults=[{name: it, kind: AppChaos, signal: forget, at: 1s}]' \
-    --set 'checks=[{sometimes: {probe: older.forgot}}]' --out older
+refused ./older.so "older.so.* 17, .* 18 .* $abi\b.* rebuild"
 mkdir deeper
 cp echo.yaml mine.so deeper
 expect 1 'no-lost-acked-write' -- squall run deeper/echo.yaml --out deeper/out
@@ -109,8 +107,5 @@ expect 0 '^PASS' -- squall run program.yaml --set system.model=./outside.so --se
 sed 's/program.so/outside.so/' program.yaml >outside.yaml
 expect 2 @unsimulated-call ': fork, socket' -- squall check outside.yaml
 expect 0 ': valid' -- squall check outside.yaml --set 'system.allowCalls=[socket, fork]'
-plugin -o before.so -D_GNU_SOURCE -DVERSION=6 "$root/tests/plugins/files.c"
-expect 0 @unsimulated-call 'warning: .*open.* squall.h' ': valid' -- \
-    squall check files.yaml --set system.model=./before.so
 
 finish

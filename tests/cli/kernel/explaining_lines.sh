@@ -13,8 +13,6 @@ seeds: 1
 END
 expect_outcome 1 '.findings[0].signature | endswith(": Error: no leader")' -- run
 expect_outcome 1 '.findings[0].signature | endswith(": Error: bad page")' -- run --set 'system.options.environment.ERROR=bad page'
-# The signature of 0.8.0 still matches.
-expect_outcome 0 '.findings[0].accepted' -- run --set 'knownDefects=[{signature: "process.runs exited with status 1: -v, --verbose", reason: old}]'
 
 # ---------------------------------------------------------------------------------------------- outages
 cat >store.py <<'END'

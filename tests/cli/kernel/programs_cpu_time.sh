@@ -91,7 +91,7 @@ store a lock_ns_max=99 # a longer delay under a lock can lose any number of requ
 expect 0 -- limits web 'success: ["rate > 95%"]'
 store a lock_ns_max=100
 expect_outcome 3 'claim("ignored-locks: main").status == 3' -- limits web 'success: ["rate > 95%"]'
-sql a 'DROP TABLE computation' # as in the results of earlier releases
+sql a 'DROP TABLE computation; PRAGMA user_version=2' # as in the results of earlier releases
 expect 0 -- squall gate a
 
 recovery=(b --set "$stall" --set 'metastability={within: 3s, for: 1s}')
@@ -100,7 +100,7 @@ store b peak_millionths=0.19
 trusted "${recovery[@]}"
 store b peak_millionths=0.2
 doubted "${recovery[@]}"
-sql b 'DROP TABLE computation'
+sql b 'DROP TABLE computation; PRAGMA user_version=2'
 expect_outcome 3 'claim("no-cpu-cost").status == 3' -- squall gate b
 for case in 99us:1 100us:0; do
     expect_outcome 0 "[claims(\"interference\") | select(.topic == \"no-cpu-cost\")] | length == ${case#*:}" -- \

@@ -100,9 +100,6 @@ sick=(--set "$(known "$overflow:26")" --set system.options.readyTimeout=2s --set
     --set 'system.options.healthcheck={test: [CMD, test, "!", -e, sick], interval: 100ms, retries: 1}')
 expect 0 -- server './undefined, overflow' "${sick[@]}"
 expect 3 untested-service -- server "sh, -c, '(sleep 1; touch sick) & \$0 overflow stay', ./undefined" "${sick[@]}"
-# Earlier releases gave these signatures.
-expect 0 -- job './thread, race' --set "$(known 'exited with status 66: ThreadSanitizer: reported N warnings')"
-expect 0 -- job './address, clear' --set "$(known 'exited with status 1: ==N==ABORTING')"
 
 # ------------------------------------------------------------------------------------------- images
 if command -v busybox >/dev/null; then

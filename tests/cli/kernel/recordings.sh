@@ -100,7 +100,7 @@ expect 0 '!@changed-build' -- "$work/squall" run web.yaml --allow-processes --jo
 expect 0 @changed-build -- "$work/squall" run web.yaml --allow-processes --jobs 1 --out forged
 
 # Results of earlier releases lack the table.
-sqlite3 lost/results.sqlite 'DROP TABLE run_recording'
+sqlite3 lost/results.sqlite 'DROP TABLE run_recording; PRAGMA user_version=2'
 measures 0 missing-recording lost --seed 1
 expect 0 -- run web.yaml --seeds 1..3 --out lost
 exact 0 lost --seed 3

@@ -73,7 +73,7 @@ expect_json 2 '[.diagnostics[].suggestion] == ["nodes", "time"]' -- squall run -
 expect 2 @conflicting-options -- squall check --format json --normalise tiny.yaml
 expect 2 @unknown-format -- squall check --format xml tiny.yaml
 
-# Identifiers are released. A new one is added to identifiers.txt, and none is ever removed from it.
+# Identifiers are released. A new one is added to identifiers.txt, and one leaves it only with its cause.
 squall explain --page errors | sed -n '/^## /,$s/^| `\([^`]*\)`.*/\1/p' | sort >identifiers.txt
 holds 'the identifiers are those of tests/cli/identifiers.txt' diff <(sort "$root/tests/cli/identifiers.txt") identifiers.txt
 holds 'each identifier has one meaning' [ -z "$(uniq -d identifiers.txt)" ]
@@ -85,49 +85,26 @@ expect 2 '^bad.yaml:1:1: error: .*0x7f' @invalid-encoding -- squall check bad.ya
 python3 -c "print('a: ' + '[' * 3000 + ']' * 3000)" >bad.yaml
 expect 2 '^bad.yaml:1:[0-9]+: error: ' @too-many -- squall check bad.yaml
 expect 2 @not-a-file 'squall gate' -- squall check "$work/bin"
-printf 'squall: 1\n\tname: a\n' >bad.yaml
+printf 'squall: 2\n\tname: a\n' >bad.yaml
 expect 2 '^bad.yaml:2:1: error: ' @tab-indentation -- squall check bad.yaml
 expect 2 'tiny.yaml: valid' 'bad.yaml' 'echo.yaml: valid' -- squall check tiny.yaml bad.yaml echo.yaml
 expect 0 ': valid' -- squall check tiny.yaml --set system.options.journal=delete
 expect 2 '^--set system.options.jornal=delete:1:[0-9]+: error: ' @unknown-key=journal -- squall check tiny.yaml \
     --set system.options.jornal=delete
 expect 2 @invalid-override -- squall check tiny.yaml --set system
-sed 's/squall: 1/squall: 2/' tiny.yaml >second.yaml
-expect 0 '^second.yaml: valid' -- squall check second.yaml
-holds 'version 2 prints only the result' [ "$(wc -l <"$log")" = 1 ]
-mkdir upgrade
-sed 's/^name: .*/name: old # a name/; $a network: {default: {transport: datagram}}' tiny.yaml >upgrade/old.yaml
-echo 'thresholds: {"failures": "rate < 50%"} # of the seeds' >>upgrade/old.yaml
-sed 's/^squall: 1/squall: 2/; s/"failures"/"violations"/; /^client:/s/}$/, callers: 1, lateAnswers: accept}/
-    s/{recordCount: 20}/{recordCount: 20, scrambled: false}, arrivals: poisson/' upgrade/old.yaml \
-    >upgrade/wanted.yaml
-echo 'disk: {default: {directory: strict}}' >>upgrade/wanted.yaml
-squall check --upgrade upgrade/old.yaml >upgrade/new.yaml 2>"$log"
-holds 'an upgrade changes single words, and says what was understood' diff upgrade/wanted.yaml upgrade/new.yaml
-squall check --upgrade upgrade/new.yaml >upgrade/again.yaml 2>"$log"
-holds 'a new file comes out unchanged' diff upgrade/new.yaml upgrade/again.yaml
-chmod 640 upgrade/old.yaml
-ln -s old.yaml upgrade/link.yaml
-expect 0 'link.yaml: .* 2$' 'new.yaml: .* 2$' -- squall check --upgrade --in-place upgrade/link.yaml upgrade/new.yaml
-snapshot upgraded
-holds 'a file is upgraded in its place' diff upgrade/wanted.yaml upgrade/old.yaml
-holds 'and keeps its mode and its links' [ "$(stat -c %a upgrade/old.yaml) $(readlink upgrade/link.yaml)" = '640 old.yaml' ]
-expect 2 @too-many-arguments -- squall check --upgrade tiny.yaml echo.yaml
-expect 2 @conflicting-options -- squall check --upgrade --set seeds=1 tiny.yaml
-expect 2 @missing-prerequisite -- squall check --in-place tiny.yaml
-sed 's/$/\r/' upgrade/wanted.yaml >upgrade/dos.yaml
-sed 's/^squall: 2/squall: 1/; s/"violations"/"failures"/; s/$/\r/' upgrade/wanted.yaml >upgrade/old.yaml
-squall check --upgrade upgrade/old.yaml >upgrade/new.yaml 2>"$log"
-holds 'lines of Windows keep their ends' cmp upgrade/dos.yaml upgrade/new.yaml
+expect 0 '^tiny.yaml: valid' -- squall check tiny.yaml
+holds 'a valid file prints only the result' [ "$(wc -l <"$log")" = 1 ]
+sed 's/^squall: 2/squall: 1/' tiny.yaml >first.yaml
+echo 'extends: first.yaml' >child.yaml
+for file in first.yaml child.yaml; do
+    expect 2 @unsupported-version '^first.yaml:1:9: .* --upgrade --in-place.* 0\.9\.0' -- squall check "$file"
+done
+expect 2 @invalid-usage '--upgrade.* 0\.9\.0' -- squall check --in-place --upgrade first.yaml
+expect 2 @invalid-usage --simulate -- squall predict --beside
+iconv -t UTF-16LE tiny.yaml >unmarked.yaml
+expect 2 @invalid-encoding '^unmarked.yaml:1:1: ' -- squall check unmarked.yaml
 python3 -c 'import sys; sys.stdout.buffer.write(open("tiny.yaml").read().encode("utf-16"))' >wide.yaml
 expect 0 '^wide.yaml: valid\b.* 1 .* 4 ' -- squall check wide.yaml
-scenario layout.yaml <<'END'
-system: {model: raft}
-labels: &both {failures: "rate < 1%"}
-thresholds: *both
-END
-expect 2 @unsupported-yaml '!^squall: 2' -- squall check --upgrade layout.yaml
-expect 0 '^squall: 2' -- squall check --normalise layout.yaml
 squall check --schema >schema.json
 holds 'the JSON Schema is JSON' python3 -m json.tool schema.json
 for file in tiny.yaml echo.yaml; do

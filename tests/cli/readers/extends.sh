@@ -62,10 +62,6 @@ printf '%s\n' "$top" 'load: {a: {rate: 1/s}}' >without.yaml
 printf '%s\n' "$top" 'load: {a: {rate: 1/s, workload: {recordCount: 5}}, b: {rate: 2/s}}' 'thresholds: {success: ["rate > 1%"]}' >with.yaml
 printf '%s\n' 'extends: with.yaml' 'load: {a: {workload: null}, b: null}' 'thresholds: null' >removes.yaml
 holds 'null removes a key' [ "$(squall check --normalise removes.yaml 2>&1)" = "$(squall check --normalise without.yaml)" ]
-sed -i 's/^squall: 2/squall: 1/; s/a: {workload: null}, //' with.yaml removes.yaml
-squall check --normalise removes.yaml >before.txt 2>"$log"
-expect 0 -- squall check --upgrade --in-place with.yaml removes.yaml
-holds 'an upgrade keeps the removals' [ "$(squall check --normalise removes.yaml 2>"$log")" = "$(<before.txt)" ]
 
 # ---------------------------------------------------------------------------------------------- chains
 mkdir -p far/away
@@ -83,11 +79,5 @@ expect 2 @invalid-base '^far/away/first.yaml:5:' -- squall check third.yaml
 # ---------------------------------------------------------------------------------------------- other commands
 child 'a: {nodes: 5}'
 expect 0 'nodes: 7' 'electionTimeout: 2s' -- squall check --normalise child.yaml --set system.groups.a.nodes=7
-sed -i 's/^squall: 2/squall: 1/' base.yaml
-squall check --normalise child.yaml >before.txt 2>"$log"
-expect 0 -- squall check --upgrade --in-place base.yaml child.yaml
-squall check --normalise child.yaml >after.txt 2>"$log"
-holds 'an upgrade keeps the meaning' cmp before.txt after.txt
-expect 0 '^squall: 2' 'a: \{nodes: 5\}' -- cat child.yaml
 
 finish

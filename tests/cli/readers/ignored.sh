@@ -59,7 +59,7 @@ shows '!warning'
 expect_outcome 0 "$all_met" -- squall run ramp.yaml
 shows '!warning'
 expect 3 @past-end 'past-end: load.web: stage 2 [^0-9]* 2s' -- squall run ramp.yaml --set time.limit=1500ms
-expect 3 @past-end 'past-end: load.web: stage 2 [^0-9]* 1s' -- squall run ramp.yaml --set time.limit=1s
+expect 2 '^ramp.yaml:5:.* stage 2 [^0-9]* 1s' -- squall run ramp.yaml --set time.limit=1s
 expect 0 @cut-short "'web'[^0-9]* 2s" '!past-end' \
     -- squall run ramp.yaml --set time.limit=1500ms --set 'load.web.stages[1].target=5/s'
 rolling='name: upgrade, kind: NodeChaos, action: restart, mode: rolling, at: 1s'

@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: fleet
 description: three machines that fail
 system: {model: server, nodes: 3}

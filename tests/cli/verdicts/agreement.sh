@@ -104,6 +104,6 @@ for file in "$root"/tests/cli/interference/*.yaml; do
 done
 expect_replay 0 '.warnings == ["unsynced-data-survived"]' -- squall replay unsynced-data-survived.yaml --allow-processes --seed 3
 expect_replay 0 '.warnings == ["fault idle"]' -- squall replay tiny.yaml --seed 1 \
-    --set 'faults=[{name: idle, kind: NetworkChaos, action: loss, loss: 50%, at: 1s, duration: 100ms}]'
+    --set 'faults=[{name: idle, kind: NetworkChaos, action: loss, clients: true, loss: 50%, at: 1s, duration: 1ns}]'
 
 finish

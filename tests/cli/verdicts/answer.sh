@@ -93,7 +93,7 @@ answers storm 1 '.answer | is({question: "recovery", cell: 1})' '[.cells[].arms 
 # Attempts per request do not exceed maxAttempts.
 stored answered "SELECT max(value) BETWEEN 3.8 AND 4 FROM metric WHERE name='metastability.amplification'"
 fits squall gate answered
-squall run thirty-shards --seed 1 -j1 --recheck 0 --out shards >/dev/null
+squall run shard-placement-rack-loss --seed 1 -j1 --recheck 0 --out shards >/dev/null
 fits squall gate shards
 
 # Every format carries the error of an invalid scenario.

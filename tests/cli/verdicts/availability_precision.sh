@@ -6,7 +6,7 @@
 # Campaigns that stop when the estimate is precise enough stop at the same seed with any number of workers, and when
 # they were interrupted; two cells are compared seed by seed.
 cat >crews.yaml <<'EOF'
-squall: 1
+squall: 2
 name: crews
 description: one repair crew and two
 system: {model: server, nodes: 3}
@@ -22,14 +22,15 @@ EOF
 scenario pairs.yaml <<'END'
 system: {model: raft, nodes: 3}
 time: {warmup: 1s, limit: 6s}
-load: {steady: {rate: 50/s}}
-client: {deadline: 1s, retry: {maxAttempts: 5, backoff: fixed, initialBackoff: 50ms}}
+load: {steady: {rate: 50/s, arrivals: poisson}}
+network: {default: {transport: datagram}}
+client: {callers: 1, deadline: 1s, retry: {maxAttempts: 5, backoff: fixed, initialBackoff: 50ms}}
 faults: [{name: kill, kind: NodeChaos, action: kill, mode: one, selector: {role: leader}, at: 2s, duration: 2s}]
 sweep: {system.options.electionTimeout: [300ms, 1s], client.route: [random, leader]}
 seeds: 1..3
 END
 cat >placement.yaml <<'END'
-squall: 1
+squall: 2
 name: placement
 system: {model: server, nodes: 3}
 availability: {placement: {policy: copysets, nodes: 300, lost: 2%, scatter: 4, name: mine, trials: 1000}}

@@ -80,7 +80,8 @@ expect_outcome 1 "$(distinct peer '["db1", "db2"]')" '[.causes[].time_s | floor]
     -- stores leak
 
 # Results of 0.7.0 have no fields.
-sqlite3 out/stores/results.sqlite "DELETE FROM note WHERE kind='cause-field'"
+sqlite3 out/stores/results.sqlite "DELETE FROM note WHERE kind='cause-field'; UPDATE build SET version='0.7.0 (build 0)';
+    PRAGMA user_version=2"
 expect_outcome 1 "$(distinct peer '["", ""]')" '.causes | length == 4' -- squall gate out/stores
 
 expect_outcome 1 "$(is api missing-calls)" -- tiers leak --set 'time={warmup: 0s, limit: 70s}' \

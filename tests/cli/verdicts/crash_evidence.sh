@@ -111,7 +111,7 @@ expect 3 '\? latency .* outage.at=500ms$' -- squall run silent.yaml
 scenario late.yaml <<'END'
 time: {warmup: 0s, limit: 1s}
 system: {model: server, nodes: 1}
-load: {web: {startRate: 20/s, stages: [{target: 20/s, duration: 2s}, {target: 50/s, duration: 1s}]}}
+load: {web: {startRate: 20/s, stages: [{target: 50/s, duration: 2s}]}}
 sweep: {system.nodes: [1, 2]}
 seeds: 1
 END

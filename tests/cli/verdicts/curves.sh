@@ -38,8 +38,8 @@ ${CC:-cc} -o http-server "$root/tests/cli/http/server.c" || exit 2
 scenario web.yaml <<'END'
 time: {warmup: 1s, limit: 4s}
 system: {model: process, nodes: 2, options: {protocol: http, command: [./http-server], ready: {port: 80}}}
-load: {pages: {rate: 2/s, requests: [{path: /}]}}
-client: {timeout: 400ms, deadline: 2s, retry: {maxAttempts: 3}}
+load: {pages: {rate: 2/s, arrivals: poisson, requests: [{path: /}]}}
+client: {callers: 1, timeout: 400ms, deadline: 2s, retry: {maxAttempts: 3}}
 availability: {mttf: 90d, mttr: 4h, services: [{name: web, needed: any}]}
 seeds: 1
 END

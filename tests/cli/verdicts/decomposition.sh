@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lib.sh"
 
 cat >parts.yaml <<'EOF'
-squall: 1
+squall: 2
 name: parts
 time: {warmup: 1s, limit: 3s}
 system: {model: sqlite-single, nodes: 1}

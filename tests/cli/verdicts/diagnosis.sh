@@ -9,7 +9,7 @@
 scenario storm.yaml <<'END'
 time: {warmup: 1s, limit: 40s}
 system: {model: server, nodes: 1, options: {serviceTime: 20ms, queueLimit: 300, uses: time}}
-load: {users: {rate: 30/s}}
+load: {users: {rate: 30/s, arrivals: poisson}}
 client: {timeout: 1s, deadline: none, retry: {maxAttempts: 4}}
 faults: [{name: stall, kind: NodeChaos, action: pause, at: 10s, duration: 4s}]
 seeds: 1

@@ -97,7 +97,7 @@ expect 2 @conflicting-keys -- run stack.yaml --set 'availability.dependencies=[{
 expect 2 @out-of-range -- run stack.yaml --set availability.objective=100%
 
 set -- stack.yaml --set availability.estimator=decompose --set availability.zones=null --set system.groups.web.nodes=1 \
-    --set 'load={users: {rate: 2/s, target: web}}'
+    --set 'system.groups.db.client={target: web}' --set system.groups.db.options.target=web --set 'load={users: {rate: 2/s, target: web}}'
 expect_outcome 3 '.downtime == []' '.claims[.answer.claim].topic == "untested-group"' -- run "$@"
 expect_outcome 0 "$(hours 16.1 16.3)" -- run "$@" --set availability.nodeGroups.db.needed=0
 

@@ -54,14 +54,14 @@ expect 3 ignored-cpu -- experiment map --load 10/s --trigger 1s --set 'expect={v
 
 scenario lossy.yaml <<'END'
 time: {warmup: 0s, limit: 8s}
-system: {model: server, nodes: 1, options: {serviceTime: 10ms}}
-load: {users: {rate: 20/s}}
+system: {model: server, nodes: 2, options: {serviceTime: 10ms}}
+load: {users: {rate: 20/s, arrivals: poisson}}
 client: {timeout: 500ms}
 faults: [{name: loss, kind: NetworkChaos, action: loss, mode: all, loss: 50%, at: 1s, duration: 1s}]
 metastability: {trigger: loss, within: 4s, for: 1s, probe: none}
 seeds: 1
 END
-# A single node has no peer to lose messages to.
+# The nodes send each other no messages that could be lost.
 expect 3 -- squall run lossy.yaml
 expect 3 'fault loss' -- squall map lossy.yaml --load 20/s --trigger 1s,2s
 # A trigger that is too short for any effect, and a load that always fails, are valid points.

@@ -22,7 +22,7 @@ rests_on()
     holds "$1: other words change the outcome" [ "$(outcome_after "$2" "$3; $shout")" = "${with_fact:?}" ]
     holds "$1: a new run's message replaces the fact" [ "$(outcome_after "$2" "$3; $forget")" != "$with_fact" ]
     holds "$1: an older run has another outcome" \
-        [ "$(outcome_after "$2" "$3; $forget; UPDATE build SET version='0.7.0 (build 0)'")" = "$with_fact" ]
+        [ "$(outcome_after "$2" "$3; $forget; UPDATE build SET version='0.7.0 (build 0)'; PRAGMA user_version=2")" = "$with_fact" ]
 }
 
 scenario unread.yaml <<'END'

@@ -105,19 +105,12 @@ traced '  File "a.py", line 9, in main\n  File "a.py", line 3, in vote\n    asse
 expect_outcome 0 '.coverage | .weakness == "frequent-known-bug" and (.warning | contains("process.runs"))' -- \
     squall run traced.yaml --allow-processes --set "knownDefects=[{signature: '*', reason: x}]"
 
-# A runtime's error is in the signature. A scenario may also list the one that earlier releases gave.
-uncaught() { # OUTPUT SIGNATURE RELEASED
-    local start='process.runs exited with status 2:' form
-    traced "$1" "$2"
-    for form in "$2" "$3"; do
-        expect_outcome 0 "finding(\"$start $form\").runs == 1" '.unmatched_signatures == []' -- \
-            squall run traced.yaml --allow-processes --set "knownDefects=[{signature: '$start $form', reason: x}]"
-    done
-}
-uncaught 'Unhandled exception. System.Exception: no disk\n   at Log.Open\n   at Log.Main' \
-    'Unhandled exception. System.Exception: no disk in Log.Open' 'at Log.Main'
-uncaught 'no quorum\n\nCrash dump is being written' 'no quorum' 'Crash dump is being written'
-uncaught '/a.js:1\nf()\n^\n\nTypeError: bad key 7\n    at f (/a.js:1:20)\n\nNode.js v20.20.2' 'TypeError: bad key N in f' 'Node.js N'
+# A runtime's error is in the signature.
+traced 'Unhandled exception. System.Exception: no disk\n   at Log.Open\n   at Log.Main' \
+    'Unhandled exception. System.Exception: no disk in Log.Open'
+traced 'no quorum\n\nCrash dump is being written' 'no quorum'
+traced '/a.js:1\nf()\n^\n\nTypeError: bad key 7\n    at f (/a.js:1:20)\n\nNode.js v20.20.2' 'TypeError: bad key N in f'
+expect 0 -- squall run traced.yaml --allow-processes --set "knownDefects=[{signature: '*TypeError: bad key N in f', reason: x}]"
 expect 1 'TypeError: bad key 7 in f' -- \
     squall run traced.yaml --allow-processes --set "knownDefects=[{signature: '*RangeError*', reason: x}]"
 

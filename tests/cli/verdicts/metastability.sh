@@ -6,7 +6,7 @@
 
 # ---------------------------------------------------------------------------------------------- four arms
 cat >storm.yaml <<'EOF'
-squall: 1
+squall: 2
 name: storm
 time: {warmup: 5s, limit: 60s, window: 500ms}
 system:

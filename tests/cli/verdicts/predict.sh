@@ -71,8 +71,8 @@ expect 0 '^capacity [0-9]+/s' -- squall predict tiny.yaml
 snapshot measured-capacity assumptions
 scenario frozen.yaml <<'END'
 system: {model: server, nodes: 1, options: {serviceTime: 100ms, servers: 30, discipline: lifo, queueLimit: 1000, gcHeap: 50},
-  host: {cores: 30, cpu: {perMessage: 0s}}}
-load: {steady: {executor: constant-arrival-rate, rate: 280/s}}
+  host: {cores: 31, cpu: {perMessage: 0s}}}
+load: {steady: {executor: constant-arrival-rate, rate: 280/s, arrivals: poisson}}
 client: {timeout: 1s, deadline: none, retry: {preset: naive, maxAttempts: 2, backoff: none}}
 faults: [{name: freeze, kind: NodeChaos, action: pause, mode: all, at: 10s, duration: 10s}]
 END

@@ -65,7 +65,7 @@ stale=(--set 'system.options={protocol: http, command: [/usr/bin/python3, -S, ./
 guilt '.result == "confirmed" and [.faults[].name] == ["crash", "bystander"]' "${stale[@]}"
 guilt '.result == "suspected"' "${stale[@]}" --reruns 1
 
-# Equal assertions in two functions are two failures, which a released signature still covers.
+# Equal assertions in two functions are two failures.
 cat >asserts.c <<'END'
 #include <assert.h>
 #include <unistd.h>
@@ -77,8 +77,6 @@ ${CC:-cc} -o asserts asserts.c || exit 2
 asserts=(--out asserted --set 'faults=[]' --set 'checks=[]')
 echo 'sweep: {system.options.command: [[./asserts, c], [./asserts, e]]}' >>s.yaml
 expect_outcome 1 '[.findings[].signature | capture("(?<name>\\w+): Assertion").name] | sort == ["compact", "elect"]' -- run "${asserts[@]}"
-released=$(jq '.outcomes[0].findings[0].signature | sub("\\w+: Assertion"; "Assertion")' "$json")
-expect_outcome 0 '.findings | length == 1' -- run "${asserts[@]}" --set "knownDefects=[{signature: $released, reason: old}]"
 
 # The disk is busy during the restart, and with SYNCS also while the requests fail.
 cat >broken.py <<'END'

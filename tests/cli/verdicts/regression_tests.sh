@@ -44,7 +44,7 @@ expect 0 -- squall run s.yaml "${patient[@]}"
 scenario async.yaml <<'END'
 time: {warmup: 0s, limit: 2s}
 system: {model: primary-backup, nodes: 2, options: {acks: async}}
-load: {writes: {rate: 200/s, workload: {recordCount: 1, updateProportion: 100%}}}
+load: {writes: {rate: 200/s, arrivals: poisson, workload: {recordCount: 1, updateProportion: 100%}}}
 faults: [{name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1001ms, duration: 100ms}]
 checks: [always: no-lost-acked-write]
 seeds: 1..50

@@ -186,7 +186,7 @@ expect 0 -- squall report limited --plot fleet
 expect 0 'first 3.0*e.02 to graph 1' -- cat limited/report/plot/fleet-downtime.gp
 expect 0 '^3$' -- grep -c '^set label .* at first 3,' limited/report/plot/fleet-downtime.gp
 
-expect 0 'find-bugs.md#' -- squall explain shared-boots
+expect 2 @no-match docs/README.md -- squall explain shared-boots
 expect 0 'LoadChaos' -- squall explain spike
 
 finish

@@ -49,7 +49,7 @@ expect 0 -- squall run mixed.yaml --set 'checks=[{always: no-lost-acked-write}, 
 scenario locks.yaml <<'END'
 time: {warmup: 0s, limit: 3s}
 system: {model: mvcc, nodes: 1}
-load: {locks: {rate: 50/s, workload: {type: lock, lock: {ttl: 300ms, holdTime: 200ms, pauseProportion: 0%}}}}
+load: {locks: {rate: 50/s, arrivals: poisson, workload: {type: lock, lock: {ttl: 300ms, holdTime: 200ms, pauseProportion: 0%}}}}
 checks: [{always: lease}, {always: lock}]
 seeds: 1
 END

@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: t
 system: {model: raft}
 faults:

@@ -1,3 +1,3 @@
 extends: extends-itself.yaml
-squall: 1
+squall: 2
 name: t

@@ -1,3 +1,3 @@
 extends: no-such-file.yaml
-squall: 1
+squall: 2
 name: t

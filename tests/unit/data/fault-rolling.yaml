@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: fault-rolling
 system: {model: raft, nodes: 5}
 load:

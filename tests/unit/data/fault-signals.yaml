@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: fault-signals
 system:
   groups:

@@ -1,3 +1,3 @@
-squall: 1
+squall: 2
 name: "Not A Name"
 system: {model: raft}

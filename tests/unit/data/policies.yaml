@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: t
 time: {limit: 60s}
 system: {model: raft}

@@ -1,4 +1,4 @@
-squall: 1
+squall: 2
 name: t
 time: {warmup: 5, limit: 10 s, window: 100}
 system:
