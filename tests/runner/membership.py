@@ -39,7 +39,7 @@ RUN_BY_HAND = {
 
 def test_files() -> Iterator[str]:
     for path in inputs.source_files():
-        lines = [line for place, line in KINDS if re.fullmatch(place, path) and not (ROOT / path).is_symlink()]
+        lines = [line for place, line in KINDS if re.fullmatch(place, path)]
         if any(re.search(line, (ROOT / path).read_text(errors='replace'), re.M) for line in lines):
             yield path
 

@@ -79,10 +79,9 @@ def rows(path):
 
 
 def files(*patterns):
-    """Yields the relative path and the stem of each file. A symbolic link is the former name of another file."""
+    """Yields the relative path and the stem of each file."""
     for pattern in patterns:
-        yield from ((str(path.relative_to(ROOT)), path.stem) for path in sorted(ROOT.glob(pattern))
-                    if not path.is_symlink())
+        yield from ((str(path.relative_to(ROOT)), path.stem) for path in sorted(ROOT.glob(pattern)))
 
 
 def script(name, *command, **fields):
