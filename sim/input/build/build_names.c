@@ -65,8 +65,9 @@ static bool collect(const struct build *build, enum sq_name_kind kind, struct na
     }
     for (uint32_t group = 0; group < build->spec->group_count; group++) {
         const struct sq_model *model = build->spec->groups[group].model;
-        is_declared = is_declared && model != NULL && model->names != NULL;
-        for (uint32_t i = 0; model != NULL && i < model->name_count; i++) {
+        const bool has_names = model != NULL && model->names != NULL;
+        is_declared = is_declared && has_names;
+        for (uint32_t i = 0; has_names && i < model->name_count; i++) {
             add(names, kind, &model->names[i]);
         }
     }
