@@ -279,6 +279,8 @@ TEST(region, samples_that_cannot_be_understood_say_why)
         {"70\n71\n", "missing-unit 1:1"},
         {"a_ms,b_ms\n70,71\n", "ambiguous-column 1:1"},
         {"rtt_ms\n70\n-\n", "invalid-row 3:1 | '-'"},
+        {"rtt_ms\n# a note!\n#DIV/0!\n70\n", "invalid-row 3:1 | '#DIV/0!'"},
+        {"rtt_ms,host\n70,a\n#N/A,b\n", "invalid-row 3:1 | '#N/A'"},
         {"rtt_ms\n", "empty-file"},
         {"", "empty-file"},
         {"hello world\nfoo\n", "missing-column 1:1"},

@@ -30,6 +30,15 @@ static size_t line_break_at(const char *at)
     return at[0] == '\r' && at[1] == '\n' ? 2 : *at == '\r' || *at == '\n' ? 1 : 0;
 }
 
+/* A spreadsheet writes "#N/A" or "#DIV/0!" for a formula that has failed. That is no comment. */
+static bool is_failed_formula(const char *cell)
+{
+    const size_t length = 1 + strspn(cell + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ/0");
+    const char *end = cell + length + (cell[length] == '!' || cell[length] == '?');
+    const bool is_error = (length > 1 && end > cell + length) || strncmp(cell, "#N/A", 4) == 0;
+    return is_error && (*end == '\0' || strchr("\r\n,;|\t", *end) != NULL);
+}
+
 char *sheet_next_line(char **at, uint32_t *line)
 {
     while (**at != '\0') {
@@ -82,7 +91,8 @@ static bool next_span(struct span *span, const char *signs)
             return false;
         }
         const char *first = at + strspn(at, " ");
-        const bool is_comment = *first == '#' && (first[1] == '\0' || !strchr(",;\t", first[1]));
+        const bool is_comment = *first == '#' && (first[1] == '\0' || !strchr(",;\t", first[1])) &&
+                                !is_failed_formula(first);
         const bool is_data = strncasecmp(first, "sep=", strlen("sep=")) != 0;
         const bool has_cells = is_comment ? isdigit((unsigned char)first[1]) != 0 : is_data;
         const char *end = has_cells ? cell_end(at, signs) : at + strcspn(at, "\r\n");
