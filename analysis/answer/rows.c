@@ -319,7 +319,10 @@ void answer_rows(struct answering *answering)
     for (uint32_t i = 0; i < ARRAY_COUNT(columns); i++) {
         add_fact(answering, i);
     }
-    rows[TOPIC_FAULTS] = "none";
+    /* A run that has died has no counts of its faults, and neither has a migrated one. */
+    const bool lacks_counts =
+        outcome->fault_count == 0 && answering->asked->cells[0].spec->fault_count > 0;
+    rows[TOPIC_FAULTS] = lacks_counts ? "not counted" : "none";
     for (uint32_t i = 0; outcome->tested != NULL && i < outcome->tested->line_count; i++) {
         if (strcmp(outcome->tested->lines[i].topic, outcome_topic_name(TOPIC_FAULTS)) == 0) {
             rows[TOPIC_FAULTS] = faults_of(answering, outcome->tested->lines[i].text);

@@ -157,9 +157,8 @@ static int enter(const char *path, const char **yaml, struct err *err)
     host_view_enter(&own.view);
     if (bundle_is_foreign()) {
         diagnostics_warn(MISTAKE_BUNDLE_VERSION,
-                         "the bundle was made by squall %s with engine %" PRIu64
-                         ". This is squall " SQUALL_VERSION
-                         " with engine %d, so the run may differ",
+                         "the bundle was made by squall %s, and this is " SQUALL_VERSION
+                         ", so the run may differ (engine %" PRIu64 " there, %d here)",
                          own.version, own.engine, ENGINE_NUMBER);
     }
     return EXIT_HELD;

@@ -80,6 +80,7 @@ done
 # ---------------------------------------------------------------------------------------------- interrupted migrations
 release=${releases[0]}
 unpack "$release"
+expect_outcome 0 '.answer.rows[] | select(.topic == "faults").text != "none"' -- squall gate lost-writes
 cp -R lost-writes original
 sqlite3 original/results.sqlite 'CREATE TABLE mine AS SELECT seed FROM run; CREATE VIEW v_mine AS SELECT * FROM mine JOIN run USING(seed)'
 # interrupted COMMAND...: the command stops a run while it migrates the results.
