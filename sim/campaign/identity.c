@@ -368,7 +368,7 @@ static int64_t analysis_version_of(const struct run_spec *spec)
 }
 
 /* A check of recovery leaves out what `accept` lists (analysis/recovery/recovery_review.h). An
- * accepted lookup or limit excuses no failure of a program (program_excuse_failure). */
+ * accepted refusal or limit excuses no failure of a program (program_excuse_failure). */
 static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
 {
     const bool has_loops =
@@ -378,6 +378,7 @@ static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
     for (uint32_t i = 0; i < spec->accepted_count; i++) {
         const enum interference_kind kind = interference_find(spec->accepted[i].word);
         const bool is_excuse = kind == INTERFERENCE_REFUSED_LOOKUP ||
+                               kind == INTERFERENCE_FATAL_REFUSAL ||
                                (interference_reach_of(spec->accepted[i].word) == REACH_SERVICE &&
                                 interference_row_of(kind)->family == FAMILY_LIMIT);
         if ((is_checked && is_exemption(kind)) || (is_excuse && catalog_runs_programs(spec))) {

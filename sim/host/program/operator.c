@@ -44,12 +44,20 @@ struct operator_node {
     struct ready_watch watch;
 };
 
+struct harmless_refusal {
+    struct harmless_refusal *next;
+    const struct spec_group *group;
+    bool is_swapped;
+    const char *what;
+};
+
 struct operator_state {
     struct operator_node *nodes;
     struct operator_job *jobs;       /* jobs of faults, the latest first */
     struct comparison **comparisons; /* by group; NULL before the closing, or for no `compare` */
     struct command_checks *checks;   /* NULL before time 0, or for no such check */
     uint32_t stop_count;             /* stop signals sent */
+    struct harmless_refusal *harmless;
 };
 
 static struct operator_node *state_of(struct node *node)
@@ -185,6 +193,30 @@ bool operator_set_upgraded(struct node *node, bool is_upgraded)
 struct operator_stalls *operator_stalls(struct node *node)
 {
     return &state_of(node)->stalls;
+}
+
+bool operator_is_harmless(struct sq_env *env, const char *refusal)
+{
+    struct node *node = node_of(env);
+    const bool is_swapped = state_of(node)->is_swapped;
+    const struct harmless_refusal *at = node->world->operator_state->harmless;
+    while (at != NULL && (at->group != node->group || at->is_swapped != is_swapped ||
+                          strcmp(at->what, refusal) != 0)) {
+        at = at->next;
+    }
+    return at != NULL;
+}
+
+void operator_note_harmless(struct sq_env *env, const char *refusal)
+{
+    struct node *node = node_of(env);
+    struct world *world = node->world;
+    if (!operator_is_harmless(env, refusal)) {
+        const struct harmless_refusal note = {world->operator_state->harmless, node->group,
+                                              state_of(node)->is_swapped,
+                                              arena_strdup(&world->arena, refusal)};
+        world->operator_state->harmless = arena_memdup(&world->arena, &note, sizeof(note));
+    }
 }
 
 struct watchdog *operator_watchdog(struct node *node)

@@ -199,4 +199,9 @@ bool operator_listens_on(struct node *node, uint16_t port);
 /* NULL: the node has run no program. */
 const struct operator_ops *operator_ops_of(const struct node *node);
 
+/* The node's program has become ready after this refusal. That holds for the rest of the run, on
+ * every node of its group that runs the same version. */
+void operator_note_harmless(struct sq_env *env, const char *refusal);
+bool operator_is_harmless(struct sq_env *env, const char *refusal);
+
 #endif

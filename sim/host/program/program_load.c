@@ -246,6 +246,13 @@ bool program_has_fatal_refusal(struct sq_env *env)
                      node->index, node->group->name);
 }
 
+bool program_accepts_refusals(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    return spec_accepts(node->world->spec, interference_row_of(INTERFERENCE_FATAL_REFUSAL)->word,
+                        node->group->name);
+}
+
 const char *program_refused_node(struct sq_env *env)
 {
     const struct world *world = node_of(env)->world;
@@ -333,7 +340,8 @@ bool program_excuse_failure(struct sq_env *env, const char *name, const char *te
         return false;
     }
     const bool has_ended = strcmp(name, SPEC_RUNS_CHECK) == 0;
-    if (excuse_refusal(env) || (has_ended && excuse_lookup(env))) {
+    if (excuse_refusal(env) ||
+        (has_ended && !program_accepts_refusals(env) && excuse_lookup(env))) {
         return true;
     }
     char failure[192];

@@ -65,6 +65,8 @@ void program_reach_recording_limit(struct sq_env *env);
 struct signature program_sign_refusal(const char *failure, const char *refusal);
 /* True if such a failure has hit the node in this run. */
 bool program_has_fatal_refusal(struct sq_env *env);
+/* True if `accept` makes such a failure of this node the program's own. */
+bool program_accepts_refusals(struct sq_env *env);
 /* The name of another node that such a failure has put out of service in this run, or NULL. */
 const char *program_refused_node(struct sq_env *env);
 /* True if the node has reached one of those limits in this run, or if the current violation has

@@ -319,7 +319,7 @@ static void test_conditions(struct sq_env *env, void *)
                !lifecycle_owes_hooks(env) &&
                (process->prepare == NULL || process->prepare(process))) {
         env->trace->log(env, "is ready");
-        blame_on_progress(process);
+        blame_on_ready(process);
         startup_ready(env);
     }
 }

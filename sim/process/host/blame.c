@@ -2,6 +2,7 @@
 #include "sim/process/host/blame.h"
 
 #include "sim/base/units.h"
+#include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 
@@ -79,11 +80,15 @@ static struct suspect *slot_for(struct blame *blame, const char *what, int32_t g
 void blame_on_refusal(struct process *process, const struct blame_refusal *refusal)
 {
     char what[WHAT_SIZE];
+    (void)snprintf(what, sizeof(what), "%s", refusal->what);
+    /* After its start, a program may need a call that it only probed during the start. */
+    if (!process->has_been_ready && operator_is_harmless(process->env, what)) {
+        return;
+    }
     if (process->blame == NULL) {
         process->blame = process->env->mem->alloc(process->env, sizeof(struct blame));
         memset(process->blame, 0, sizeof(struct blame));
     }
-    (void)snprintf(what, sizeof(what), "%s", refusal->what);
     struct suspect *suspect = slot_for(process->blame, what, refusal->group);
     const struct suspect old = *suspect;
     const bool is_retry = old.pid == refusal->pid;
@@ -147,6 +152,19 @@ void blame_on_progress(struct process *process)
         struct suspect *suspect = &process->blame->suspects[i];
         suspect->is_outlived = suspect->is_outlived || !suspect->is_of_command;
     }
+}
+
+void blame_on_ready(struct process *process)
+{
+    for (uint32_t i = 0; !process->has_been_ready && i < count_of(process); i++) {
+        const struct suspect *suspect = &process->blame->suspects[i];
+        /* A timeout depends on the moment, so the next start need not survive it. */
+        if (suspect->what[0] != '\0' && !suspect->is_of_command && !suspect->is_timeout) {
+            operator_note_harmless(process->env, suspect->what);
+        }
+    }
+    process->has_been_ready = true;
+    blame_on_progress(process);
 }
 
 /* The connection may be that of a health check, which says nothing about a process that waits. */
@@ -224,6 +242,9 @@ static const char *describe(struct process *process, const struct suspect *suspe
                             bool needs_peers)
 {
     static thread_local char text[WHAT_SIZE + 96];
+    if (program_accepts_refusals(process->env)) {
+        return NULL;
+    }
     const char *peer = needs_peers ? program_refused_node(process->env) : NULL;
     if (suspect != NULL) {
         (void)snprintf(text, sizeof(text), "squall refused %s", suspect->what);

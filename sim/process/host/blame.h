@@ -27,15 +27,18 @@ struct blame_refusal {
 void blame_on_refusal(struct process *process, const struct blame_refusal *refusal);
 /* A line of output of any process. */
 void blame_on_line(struct process *process, const char *line);
-/* The node has begun to listen, or has become ready. */
+/* The node has begun to listen. */
 void blame_on_progress(struct process *process);
+/* The refusals so far become harmless in later starts of the same program. */
+void blame_on_ready(struct process *process);
 void blame_on_connect(struct process *process);
 void blame_on_end(struct process *process, const struct shm_record_ended *ended);
 
 /* ------------------------------------------------------------------------------------ verdicts */
 
 /* Each returns the cause as a clause that begins with "squall refused", or NULL if the failure is
- * the program's own. The text is valid until the next call. */
+ * the program's own, as it is if `accept` lists the doubt. The text is valid until the next call.
+ */
 
 /* For the main program, which has ended. */
 const char *blame_exit(struct process *process);

@@ -70,6 +70,7 @@ struct process {
     struct health *health;              /* NULL: the node has no health check */
     struct ready *ready;                /* NULL: this start need not become ready */
     struct crash *crash;                /* NULL: no process has crashed (inspect.c) */
+    bool has_been_ready;                /* since this start */
     struct blame *blame;                /* NULL until the first refusal */
     struct counter_file *counter_files; /* a list of the open files of gcov and Go */
     struct operator_stalls *stalls;

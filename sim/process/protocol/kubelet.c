@@ -354,7 +354,7 @@ static bool is_backlog_full(struct sq_env *env, uint32_t port)
 
 static void on_ready(struct sq_env *env)
 {
-    blame_on_progress(process_of(env));
+    blame_on_ready(process_of(env));
 }
 
 static const char *blame(struct sq_env *env, int64_t ns)

@@ -55,6 +55,20 @@ expect_outcome 1 "$failed" -- waits 'steps call hang' 'port: 80'
 expect_outcome 1 "$failed" -- waits 'steps /proc/kcore sleep again' 'port: 80'
 expect_outcome 1 "$failed" -- waits 'steps hang' 'command: steps call work'
 
+# ---------------------------------------------------------------------------------------------- harmless and accepted refusals
+# restarts FIRST LATER: the steps of the first start, and of the start after a crash.
+restarts()
+{
+    waits "mkdir once && exec steps $1; exec steps $2" 'log: serving' "${@:3}" \
+        --set 'faults=[{name: crash, kind: NodeChaos, action: kill, mode: all, at: 1s, duration: 1s}]'
+}
+expect_outcome 1 "$failed" -- restarts 'call serving hang' 'call damaged'
+expect_outcome 3 "$(refused msgget)" -- restarts 'serving hang' 'call damaged'
+expect_outcome 3 "$(refused /dev/absent)" -- restarts 'call serving hang' 'call /dev/absent'
+expect_outcome 3 "$(refused msgget)" -- waits 'exec steps call serving sleep call' 'log: serving'
+expect_outcome 1 "$failed" -- restarts 'serving hang' 'call damaged' --set 'accept=[fatal-refusal]'
+expect_outcome 1 "$failed" -- waits 'steps call error hang' 'port: 80' --set 'accept=[fatal-refusal]'
+
 # ---------------------------------------------------------------------------------------------- checks and consequences
 # checks COMMAND CHECK: the second node runs the check.
 checks()
