@@ -198,9 +198,9 @@ static void add_growth(struct run_result *result, const char *subject, const str
     }
 }
 
-/* Returns true if the hop has multiplied the load. */
-static bool add_hop(const struct run_spec *spec, struct run_result *result, uint32_t index,
-                    const struct period periods[2])
+/* Returns the factor by which the hop has multiplied the load, or 0 if that is small. */
+static double add_hop(const struct run_spec *spec, struct run_result *result, uint32_t index,
+                      const struct period periods[2])
 {
     static const char *const names[2][3] = {
         {FEEDBACK_CONNECTIONS_BEFORE, FEEDBACK_RATE_BEFORE, FEEDBACK_RATIO_BEFORE},
@@ -230,7 +230,7 @@ static bool add_hop(const struct run_spec *spec, struct run_result *result, uint
     }
     add_limit(result, index, subject, periods[1]);
     add_growth(result, subject, sums);
-    return ratios[1] >= FEEDBACK_MULTIPLIER_MIN * ratios[0];
+    return ratios[1] >= FEEDBACK_MULTIPLIER_MIN * ratios[0] ? ratios[1] / ratios[0] : 0;
 }
 
 static void add_utilization(struct run_result *result, uint32_t index, struct period after)
@@ -253,15 +253,15 @@ static void add_utilization(struct run_result *result, uint32_t index, struct pe
     }
 }
 
-bool feedback_measure(const struct run_spec *spec, const struct run_result *control,
-                      struct run_result *result)
+double feedback_measure(const struct run_spec *spec, const struct run_result *control,
+                        struct run_result *result)
 {
     const struct result_arm *arm = result_arm_find(result, ARM_DOUBLED);
     if (result->hops.count == 0 || arm == NULL ||
         (arm->outcome != ARM_STUCK && arm->outcome != ARM_DEGRADED)) {
-        return false;
+        return 0;
     }
-    bool is_multiplied = false;
+    double factor = 0;
     const struct period usual =
         control != NULL
             ? (struct period){control, spec->warmup_ns, spec->limit_ns}
@@ -272,11 +272,11 @@ bool feedback_measure(const struct run_spec *spec, const struct run_result *cont
         const struct result_hop *hop = vec_at(&result->hops, i);
         /* Traffic within a group, such as replication, has no requests that it could multiply. */
         if (hop->is_load || strcmp(hop->caller, hop->callee) != 0) {
-            is_multiplied |= add_hop(spec, result, i, periods);
+            factor = fmax(factor, add_hop(spec, result, i, periods));
         }
     }
     for (uint32_t i = 0; i < result->gauges.count; i++) {
         add_utilization(result, i, periods[1]);
     }
-    return is_multiplied;
+    return factor;
 }

@@ -35,9 +35,10 @@
 #define FEEDBACK_MULTIPLIER_MIN 1.25
 
 /* `result` has its arms and time series. It gets no metrics if it recovered or has no hops. Returns
- * true if a hop has multiplied the load. The fault mix leaves little time before its first fault,
- * so it passes its `control` arm in place of that period. Otherwise `control` is NULL. */
-bool feedback_measure(const struct run_spec *spec, const struct run_result *control,
-                      struct run_result *result);
+ * the largest factor by which a hop has multiplied the load, or 0 if none has. The fault mix leaves
+ * little time before its first fault, so it passes its `control` arm in place of that period.
+ * Otherwise `control` is NULL. */
+double feedback_measure(const struct run_spec *spec, const struct run_result *control,
+                        struct run_result *result);
 
 #endif

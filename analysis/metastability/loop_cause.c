@@ -17,7 +17,6 @@
 #include "sim/spec/verdict.h"
 
 #define ROUNDS_PER_POINT 4 /* of a chart, whose line would otherwise jump between them */
-#define ROUNDS_PER_S_MAX 2 /* faster work has no rounds that a reader would notice */
 
 struct loop {
     const struct run_spec *spec;
@@ -78,23 +77,6 @@ static struct loop loop_of(const struct run_spec *spec, const struct run_result 
     return loop;
 }
 
-/* The row of that arm with the same work, which is empty if the arm has none. */
-static const struct result_work *find_same(const struct loop *loop, enum run_arm arm,
-                                           const struct work_subject *subject)
-{
-    static const struct result_work none = {.quarter_ns = 1};
-    for (uint32_t i = 0; i < loop->work->count; i++) {
-        const struct result_work *row = vec_at(loop->work, i);
-        if (row->arm == arm && row->subject.kind == subject->kind &&
-            row->subject.shape == subject->shape &&
-            row->subject.node.index == subject->node.index &&
-            row->subject.peer.index == subject->peer.index) {
-            return row;
-        }
-    }
-    return &none;
-}
-
 /* ------------------------------------------------------------------------------------ sentences */
 
 static const char *name_of(const struct loop *loop, struct work_node node,
@@ -112,8 +94,8 @@ static void add_size(struct text *out, double bytes)
 static void add_period(struct text *out, const struct result_work *row)
 {
     const double per_s = (double)loop_rule_rate(row) / 1e3;
-    text_printf(out, per_s < ROUNDS_PER_S_MAX ? " every %.1f s" : " %.0f times per second",
-                per_s < ROUNDS_PER_S_MAX ? 1 / per_s : per_s);
+    text_printf(out, per_s < LOOP_ROUNDS_PER_S_MAX ? " every %.1f s" : " %.0f times per second",
+                per_s < LOOP_ROUNDS_PER_S_MAX ? 1 / per_s : per_s);
 }
 
 /* Says nothing if the two nodes exchange about as much without faults. */
@@ -122,10 +104,10 @@ static void add_transfer(struct text *out, const struct loop *loop, const struct
     const struct work_subject ways[] = {
         {WORK_BYTES, row->subject.node, row->subject.peer, .shape = 0},
         {WORK_BYTES, row->subject.peer, row->subject.node, .shape = 0}};
-    const bool sends = loop_rule_rate(find_same(loop, ARM_DOUBLED, &ways[1])) >
-                       loop_rule_rate(find_same(loop, ARM_DOUBLED, &ways[0]));
-    const uint64_t rate = loop_rule_rate(find_same(loop, ARM_DOUBLED, &ways[sends]));
-    const uint64_t usual = loop_rule_rate(find_same(loop, ARM_CONTROL, &ways[sends]));
+    const bool sends = loop_rule_rate(loop_rule_row(loop->work, ARM_DOUBLED, &ways[1])) >
+                       loop_rule_rate(loop_rule_row(loop->work, ARM_DOUBLED, &ways[0]));
+    const uint64_t rate = loop_rule_rate(loop_rule_row(loop->work, ARM_DOUBLED, &ways[sends]));
+    const uint64_t usual = loop_rule_rate(loop_rule_row(loop->work, ARM_CONTROL, &ways[sends]));
     if (rate > usual + (usual / VERDICT_CHANGE_ONE_IN) && rate >= 1000 * loop_rule_rate(row)) {
         text_add(out, sends ? ", and sends " : ", and receives ");
         add_size(out, (double)rate / (double)loop_rule_rate(row));
@@ -145,7 +127,8 @@ static void add_work(struct text *out, const struct loop *loop, const struct res
         add_size(out, (double)loop_rule_rate(row) / 1e3);
         text_printf(out, " per second %s %s, against ", subject->kind == WORK_DISK ? "to" : "from",
                     subject->kind == WORK_DISK ? "its disk" : name_of(loop, subject->peer, name));
-        add_size(out, (double)loop_rule_rate(find_same(loop, ARM_CONTROL, subject)) / 1e3);
+        add_size(out,
+                 (double)loop_rule_rate(loop_rule_row(loop->work, ARM_CONTROL, subject)) / 1e3);
         text_add(out, " without faults");
     } else if (subject->kind == WORK_CONNECTIONS) {
         text_printf(out, " %s", name_of(loop, subject->peer, name));
@@ -246,7 +229,7 @@ static void add_gauge(const struct loop *loop, const struct result_work *shown,
     static const char *const labels[ARM_COUNT] = {[ARM_CONTROL] = "without the trigger",
                                                   [ARM_DOUBLED] = "with the trigger",
                                                   [ARM_PROBE] = "with the mitigation"};
-    const struct result_work *row = find_same(loop, arm->arm, &shown->subject);
+    const struct result_work *row = loop_rule_row(loop->work, arm->arm, &shown->subject);
     const enum work_kind kind = shown->subject.kind;
     const int64_t bin_ns = arm->limit_ns / RESULT_WORK_BINS;
     uint32_t width = 2;
@@ -281,7 +264,7 @@ static void add_gauge(const struct loop *loop, const struct result_work *shown,
 
 /* ---------------------------------------------------------------------------------------- cause */
 
-void loop_cause_add(const struct run_spec *spec, bool has_retry_storm, struct run_result *result)
+void loop_cause_add(const struct run_spec *spec, double retry_factor, struct run_result *result)
 {
     const enum arm_outcome doubled = result_arm_outcome(result, ARM_DOUBLED);
     const struct loop loop = loop_of(spec, result);
@@ -296,9 +279,8 @@ void loop_cause_add(const struct run_spec *spec, bool has_retry_storm, struct ru
          i < result->arms.count && result->gauges.count < RESULT_GAUGES_MAX; i++) {
         add_gauge(&loop, shown, vec_at(&result->arms, i), result);
     }
-    const bool has_rounds = shown->subject.kind != WORK_LINE &&
-                            loop_rule_rate(shown) < UINT64_C(1000) * ROUNDS_PER_S_MAX;
-    if (has_retry_storm && loop.replica == NULL && !has_rounds) {
+    if (retry_factor > 0 && loop.replica == NULL &&
+        !loop_rule_outweighs_retries(loop.work, shown, retry_factor)) {
         return; /* this work follows from the retries, which the answer names */
     }
     const struct work_subject *subject = &shown->subject;

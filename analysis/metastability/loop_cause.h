@@ -12,7 +12,8 @@
 /* A sentence without a full stop. `result` has its arms and their work, and a hidden harm. */
 void loop_cause_explain(struct text *out, const struct run_spec *spec,
                         const struct run_result *result);
-/* If the decided result has a loop, makes that its cause, and adds the gauges for its chart. */
-void loop_cause_add(const struct run_spec *spec, bool has_retry_storm, struct run_result *result);
+/* If the decided result has a loop, makes that its cause, and adds the gauges for its chart. A
+ * retry storm stays the cause if its factor (feedback_measure) is larger than the loop's. */
+void loop_cause_add(const struct run_spec *spec, double retry_factor, struct run_result *result);
 
 #endif

@@ -198,3 +198,41 @@ bool loop_rule_suspects(const struct vec *work, enum run_arm arm)
     }
     return loop_rule_has_lag(work, arm);
 }
+
+const struct result_work *loop_rule_row(const struct vec *work, enum run_arm arm,
+                                        const struct work_subject *subject)
+{
+    static const struct result_work none = {.quarter_ns = 1};
+    for (uint32_t i = 0; i < work->count; i++) {
+        const struct result_work *row = vec_at(work, i);
+        if (row->arm == arm && row->subject.kind == subject->kind &&
+            row->subject.shape == subject->shape &&
+            row->subject.node.index == subject->node.index &&
+            row->subject.peer.index == subject->peer.index) {
+            return row;
+        }
+    }
+    return &none;
+}
+
+/* What a reconnect costs shows in the bytes between the two nodes. */
+static uint64_t cost_in(const struct vec *work, enum run_arm arm,
+                        const struct work_subject *subject)
+{
+    const struct work_subject there = {WORK_BYTES, subject->node, subject->peer, .shape = 0};
+    const struct work_subject back = {WORK_BYTES, subject->peer, subject->node, .shape = 0};
+    return subject->kind != WORK_CONNECTIONS ? loop_rule_rate(loop_rule_row(work, arm, subject))
+                                             : loop_rule_rate(loop_rule_row(work, arm, &there)) +
+                                                   loop_rule_rate(loop_rule_row(work, arm, &back));
+}
+
+/* Callers that time out also reconnect and log errors, so a retry storm has such work as well. */
+bool loop_rule_outweighs_retries(const struct vec *work, const struct result_work *row,
+                                 double factor)
+{
+    const struct work_subject *subject = &row->subject;
+    const bool has_rounds = subject->kind != WORK_LINE && subject->kind != WORK_ERROR_LINE &&
+                            loop_rule_rate(row) < UINT64_C(1000) * LOOP_ROUNDS_PER_S_MAX;
+    return has_rounds && (double)cost_in(work, ARM_DOUBLED, subject) >
+                             factor * (double)cost_in(work, ARM_CONTROL, subject);
+}

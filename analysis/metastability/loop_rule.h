@@ -7,6 +7,8 @@
 
 #include "analysis/run/result.h"
 
+#define LOOP_ROUNDS_PER_S_MAX 2 /* faster work has no rounds that a reader would notice */
+
 /* True if the arm has signs of extra work or of a lagging replica. Only a longer arm can tell. */
 bool loop_rule_suspects(const struct vec *work, enum run_arm arm);
 /* The replica that has stayed behind in this arm, or NULL. */
@@ -25,5 +27,12 @@ bool loop_rule_lasts(const struct vec *work, const struct result_work *row);
 bool loop_rule_has_ended(const struct vec *work, const struct result_work *row);
 /* The amount per 1,000 s after the first quarter. */
 uint64_t loop_rule_rate(const struct result_work *row);
+/* The row of that arm with this work, which is empty if the arm has none. */
+const struct result_work *loop_rule_row(const struct vec *work, enum run_arm arm,
+                                        const struct work_subject *subject);
+/* True if that row of the doubled arm has grown by more than `factor`, by which retries have
+ * multiplied the requests. */
+bool loop_rule_outweighs_retries(const struct vec *work, const struct result_work *row,
+                                 double factor);
 
 #endif

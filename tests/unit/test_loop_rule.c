@@ -101,3 +101,25 @@ TEST(loop_rule, the_warnings_of_a_catch_up_are_no_loop)
     add(ARM_DOUBLED, (struct rhythm){WORK_LAG, 1, 2, LENGTH_S, 9000, -200});
     CHECK(!loop_rule_has_large_work(&work));
 }
+
+static bool outweighs(enum work_kind kind, double factor)
+{
+    const struct work_subject subject = {.kind = kind, .node = {.index = 1}};
+    return loop_rule_outweighs_retries(&work, loop_rule_row(&work, ARM_DOUBLED, &subject), factor);
+}
+
+TEST(loop_rule, reconnects_outweigh_retries_only_if_their_bytes_have_multiplied_more)
+{
+    begin(every(2, WORK_CONNECTIONS, 1));
+    add(ARM_CONTROL, (struct rhythm){WORK_BYTES, 1, 1, LENGTH_S, 1000, 0});
+    CHECK(!outweighs(WORK_CONNECTIONS, 3));
+    add(ARM_DOUBLED, (struct rhythm){WORK_BYTES, 1, 1, LENGTH_S, 4000, 0});
+    CHECK(outweighs(WORK_CONNECTIONS, 3) && !outweighs(WORK_CONNECTIONS, 5));
+}
+
+TEST(loop_rule, restarts_outweigh_retries_and_errors_do_not)
+{
+    begin(every(2, WORK_RESTARTS, 1));
+    add(ARM_DOUBLED, every(2, WORK_ERROR_LINE, 1));
+    CHECK(outweighs(WORK_RESTARTS, 3) && !outweighs(WORK_ERROR_LINE, 3));
+}
