@@ -411,6 +411,36 @@ static void add_points(const struct tip *tip, uint32_t load, const struct summar
     }
 }
 
+/* The unfinished search at this load that has come furthest, or NULL. */
+static const struct search *furthest_open(const struct tip *tip, uint32_t load)
+{
+    const struct search *best = NULL;
+    for (uint64_t i = 0; i < tip->seed_count; i++) {
+        const struct search *search = &tip->searches[load * tip->seed_count + i];
+        if (search->bisection.end == BISECTION_OPEN &&
+            (best == NULL || search->bisection.told > best->bisection.told)) {
+            best = search;
+        }
+    }
+    return best;
+}
+
+static void add_range(struct text *text, const struct tip *tip, const struct search *search)
+{
+    const struct bisection *known = &search->bisection;
+    text_add(text, "search is not finished. ");
+    if (known->told == 0) {
+        return;
+    }
+    text_printf(text, "In seed %llu, the system recovered with a %s of %s",
+                (unsigned long long)plan_seed(&tip->experiment->opened.plan, search->seed_index),
+                tip->is_load_search ? "load" : "trigger", tip->sizes->values[known->low]);
+    if (known->told >= 2) { /* the second run is that of the largest size */
+        text_printf(text, ", but not with %s", tip->sizes->values[known->high]);
+    }
+    text_add(text, ". ");
+}
+
 static void add_sentence(struct text *text, const struct tip *tip, uint32_t load)
 {
     const struct summary summary = summarise(tip, load);
@@ -419,6 +449,11 @@ static void add_sentence(struct text *text, const struct tip *tip, uint32_t load
     char size[32];
     text_printf(text, tip->loads != NULL ? "At %s, the " : "%sThe ",
                 tip->loads != NULL ? tip->loads->values[load] : "");
+    const struct search *open = furthest_open(tip, load);
+    if (summary.told == 0 && open != NULL) {
+        add_range(text, tip, open);
+        return;
+    }
     if (summary.told == 0 || __builtin_isnan(summary.median.mean)) {
         text_printf(text, "search found no %s at which recovery stops. ", noun);
         return;

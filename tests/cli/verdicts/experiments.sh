@@ -28,6 +28,14 @@ stored tip2 'SELECT sum(stable) = sum(runs) FROM v_metastability'
 expect 3 -- squall tip clock.yaml --trigger 0.5s..2s --set load.web.rate=320/s --seeds 1 --out tip3
 snapshot tip-unstable
 stored tip3 'SELECT sum(unstable) = sum(runs) FROM v_metastability'
+(trap - INT; exec squall tip clock.yaml --trigger 0.9s..1.6s --tolerance 0.025% --set time.limit=600s --seeds 1 --out half) >half.log 2>&1 &
+pid=$!
+until [ "$(rows half/results.sqlite 'SELECT count(*) >= 2 FROM run' 2>/dev/null)" = 1 ] || ! kill -0 $pid; do
+    sleep 0.1
+done
+kill -INT $pid
+wait $pid
+expect 0 'not finished. In seed 1, the system recovered with a trigger of [0-9.]+m?s, +but +not +with +1\.[0-9]+s' -- paste -sd ' ' half.log
 
 # With 2 attempts, a server of 300/s cannot sustain a storm below 150/s. The upper end overloads it without any trigger.
 expect 0 -- squall tip clock.yaml --search load --load 100/s..400/s --tolerance 20/s --seeds 1 --out tip-load
