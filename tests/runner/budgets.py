@@ -26,7 +26,7 @@ LONG_S = 100  # such an item of a release needs a row in long.txt
 # These test squall's commands and their text with short simulations, so any change of squall runs them again.
 ABOUT_COMMANDS = ('cli/', 'docs/', 'verdicts/sample')
 # CI needs a long test of each of these.
-SAMPLED = (*selection.AREAS, 'server', 'docker', 'controllers', 'sanitized/cli/pods', 'scenario/released')
+SAMPLED = (*selection.AREAS, 'server', 'docker', 'controllers', 'sanitized/cli/pods')
 BEFORE_RELEASE = ('soak-too-long', 'soak/breaks', 'soak/fresh/13', 'soak/reworded', 'soak/judged-linear', 'soak/theory')
 NOISE_S = 20  # hosts differ more in one short item than in the median of all
 # Empty caches multiply the time of a script that runs the lints, Go's compiler or make.
