@@ -340,21 +340,34 @@ int64_t metastability_recovery_ns(const struct run_spec *spec, const struct run_
     const struct series series = series_of(&run->windows);
     const int64_t since_ns = trigger_of(spec, run).end_ns;
     const int64_t at_ns = find_healthy(&spec->metastability, &series, since_ns);
-    return at_ns < 0 ? RESULT_RECOVERY_UNKNOWN : max_i64(at_ns, run->lag.until_ns) - since_ns;
+    if (at_ns < 0) { /* a busy system may never be that healthy, but its outage has an end */
+        return run->lag.last_ns > 0 ? run->lag.last_ns - since_ns : RESULT_RECOVERY_UNKNOWN;
+    }
+    return max_i64(at_ns, run->lag.until_ns) - since_ns;
+}
+
+/* True if the answers in time and the late ones together roughly keep pace with the attempts. */
+static bool keeps_pace(const struct run_spec *spec, struct window_sum sum)
+{
+    const int64_t lack = (int64_t)sum.attempts - (int64_t)(sum.unwanted + sum.ok);
+    const bool is_only_late =
+        sum.unwanted > 0 || (sum.good == sum.judged && !spec_has_programs(spec));
+    return is_only_late && (lack <= 0 || (wide)lack * (wide)lack <= (wide)4 * sum.attempts);
 }
 
 /* Models and plugins answer also the requests whose clients have gone, so their backlog shrinks if
  * they give more answers than they get attempts. Near the capacity, chance hides that excess, so
- * late answers that roughly keep pace count too. */
+ * it is enough to keep pace, at the end or over the whole time since the trigger. */
 bool metastability_is_draining(const struct run_spec *spec, const struct run_result *run)
 {
-    const struct window_sum sum = sum_at_end(spec, run);
-    const int64_t excess = (int64_t)(sum.unwanted + sum.ok) - (int64_t)sum.attempts;
-    const wide squared = (wide)excess * (wide)excess;
-    const bool is_only_late =
-        sum.unwanted > 0 || (sum.good == sum.judged && !spec_has_programs(spec));
-    const bool keeps_pace = is_only_late && squared <= (wide)4 * sum.attempts;
-    return run->lag.state == RECOVERY_LATE || keeps_pace || (excess > 0 && squared > sum.attempts);
+    const struct series series = series_of(&run->windows);
+    const struct window_sum last = sum_at_end(spec, run);
+    const struct window_sum all =
+        sum_of(&series, windows_of(&series, trigger_of(spec, run).end_ns), series.count);
+    const int64_t excess = (int64_t)(last.unwanted + last.ok) - (int64_t)last.attempts;
+    return run->lag.state == RECOVERY_LATE || keeps_pace(spec, last) ||
+           (last.unwanted > 0 && keeps_pace(spec, all)) ||
+           (excess > 0 && (wide)excess * (wide)excess > last.attempts);
 }
 
 /* The clients of this arm have recovered, but a replica may not have. */

@@ -38,7 +38,8 @@ struct fault_span trigger_of(const struct run_spec *spec, const struct run_resul
     return fault_span_of(&options, &run->faults, run->fault_total);
 }
 
-/* A load that is still overloaded needs no reference, and explains all other failures. */
+/* A load that is still overloaded needs no reference, and explains all other failures. One that is
+ * overloaded again after a long recovery does, because that may be a burst of its own. */
 struct unrecovered trigger_review(const struct metrics *metrics, const struct flows *flows,
                                   struct run_result *run)
 {
@@ -50,7 +51,7 @@ struct unrecovered trigger_review(const struct metrics *metrics, const struct fl
     if (trigger.count == 0 || !fault_span_is_over(&trigger)) {
         return (struct unrecovered){0};
     }
-    const struct recovery_terms terms = {
+    struct recovery_terms terms = {
         .spec = spec,
         .flows = flows,
         .start_ns = trigger.start_ns,
@@ -63,7 +64,11 @@ struct unrecovered trigger_review(const struct metrics *metrics, const struct fl
             !metrics_are_served(metrics, last_ns, metrics->end_ns, UNITS_RATIO_ONE / 2),
         .is_check = true,
         .has_no_deadline = true};
-    const struct recovery_finding finding = recovery_of_run(&terms, 0);
+    struct recovery_finding finding = recovery_of_run(&terms, 0);
+    if (terms.is_measurement && finding.answer.from_ns > since_ns + asked->within_ns) {
+        terms.is_measurement = false;
+        finding = recovery_of_run(&terms, 0);
+    }
     const bool is_draining = terms.is_measurement && finding.answer.state == RECOVERY_NEVER &&
                              recovery_is_draining(&terms);
     run->lag.state = is_draining ? RECOVERY_LATE : finding.answer.state;

@@ -15,6 +15,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/spec/fault_background.h"
+#include "sim/spec/load_shape.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/verdict.h"
 #include "squall_check.h"
@@ -203,4 +204,13 @@ bool fault_span_observe(struct fault_span *span, const struct fault_span_options
 bool fault_span_is_over(const struct fault_span *span)
 {
     return span->open_count == 0 && !span->is_truncated;
+}
+
+bool fault_span_is_followed(const struct run_spec *spec, const struct run_result *run)
+{
+    const struct fault_span_options options = {.spec = spec, .selection = FAULT_SPAN_TEMPORARY};
+    const struct fault_span trouble = fault_span_of(&options, &run->faults, run->fault_total);
+    const int64_t steady_ns = load_shape_steady_until_ns(spec);
+    return (trouble.count > 0 || spec->mix != NULL) && !trouble.is_truncated &&
+           (steady_ns > trouble.end_ns || steady_ns == spec->limit_ns);
 }

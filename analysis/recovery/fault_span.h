@@ -69,6 +69,8 @@ bool fault_span_observe(struct fault_span *span, const struct fault_span_options
                         const struct sq_fault_event *event, bool is_new);
 /* True if no fault can still be active. */
 bool fault_span_is_over(const struct fault_span *span);
+/* True if a longer run can continue a load that was steady after a temporary trouble. */
+bool fault_span_is_followed(const struct run_spec *spec, const struct run_result *run);
 
 /* The scenario's fault behind an injection; NULL for a surge. */
 const struct spec_fault *fault_span_source(const struct run_spec *spec,

@@ -5,7 +5,8 @@
  *
  * 1. Find the outages. An outage is a stretch of requests with a lower success rate than the
  *    reference. It must be lower by more than 2%, by more than chance explains (Fisher's exact
- *    test), and by more than the reference's own bursts of failures.
+ *    test), and by more than the reference's own bursts of failures. A stretch that follows a good
+ *    request is none if a run without the faults has it too.
  * 2. Take the last outage. It has ended if the later requests are significantly better, and
  *    closer to the reference than to the outage.
  * 3. The recovery is in time if it ended before the deadline, and late if it ended after it. If
@@ -242,6 +243,25 @@ static uint32_t first_good(const struct search *search, const struct recovery_sp
     return index;
 }
 
+/* True if the reference is another run, and has the same trouble at the same time. */
+static bool is_shared(const struct search *search, const struct stretch *stretch)
+{
+    const struct recovery_span *span = &search->question->after;
+    const struct recovery_span *other = &search->reference;
+    const int64_t from_ns = request_at(span, stretch->first)->start_ns;
+    const int64_t until_ns = request_at(span, stretch->last)->start_ns;
+    struct recovery_count same = {0};
+    for (uint32_t i = 0; other->until_ns > from_ns && i < other->requests->count; i++) {
+        const struct flow_request *request = request_at(other, i);
+        if (request->start_ns >= from_ns && request->start_ns <= until_ns) {
+            add(&same, grade_of(search, other, request));
+        }
+    }
+    return VERDICT_UNUSUAL_FACTOR * (same.judged - same.good) >=
+               stretch->count.judged - stretch->count.good &&
+           !recovery_is_worse(stretch->count, same, VERDICT_ODDS_ENDED);
+}
+
 /* Returns the last outage that follows `known`, or else `known`. */
 static struct stretch last_outage(const struct search *search, struct stretch known)
 {
@@ -259,7 +279,8 @@ static struct stretch last_outage(const struct search *search, struct stretch kn
             stretch.excess_millionths > unusual &&
             (stretch.first < good || length_ns >= question->relapse_ns) &&
             (question->is_screening || recovery_is_worse(stretch.count, search->required,
-                                                         recovery_odds(odds, question->seed)))) {
+                                                         recovery_odds(odds, question->seed))) &&
+            (stretch.first < good || !is_shared(search, &stretch))) {
             stretch.number = known.number + 1;
             stretch.distance = stretch.first - known.last;
             stretch.origin = known.number > 0 && !recovery_is_mostly_bad(known.count)

@@ -318,13 +318,23 @@ static void observe_finding(struct review *review, const struct recovery_finding
 }
 
 /* A threshold that measures a stop may hold only because the run ended. A scenario that allows the
- * stop to last needs no longer run. */
+ * stop to last needs no longer run. Nor does one with a diagnosis, which makes that run itself. */
 static void review_lasting_stop(struct review *review, uint32_t index)
 {
+    const struct run_spec *spec = review->run->spec;
     struct recovery_terms terms;
-    if (has_observed(review, PART_OUTAGE_VISIBLE) && find_terms(review, &terms) &&
-        has_faults(&terms) &&
-        (review->is_allowed || recovery_of_load(&terms, index).answer.state == RECOVERY_NEVER)) {
+    if (!has_observed(review, PART_OUTAGE_VISIBLE) || !find_terms(review, &terms) ||
+        !has_faults(&terms)) {
+        return;
+    }
+    const bool is_diagnosed = review->has_diagnosis && load_shape_is_held(spec, index) &&
+                              terms.flows->until_ns == spec->limit_ns &&
+                              fault_span_is_followed(spec, review->result);
+    if (is_diagnosed) {
+        review->harm_until_ns = max_i64(terms.end_ns + VERDICT_WITHIN_NS, spec->limit_ns + 1);
+    }
+    if (review->is_allowed || is_diagnosed ||
+        recovery_of_load(&terms, index).answer.state == RECOVERY_NEVER) {
         observe(review, PART_OUTAGE_LASTING, UNITS_RATIO_ONE);
     }
 }

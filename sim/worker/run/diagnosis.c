@@ -6,13 +6,13 @@
  * compared with the time before the faults, and then with one run without faults that all seeds
  * share.
  *
- * 1. The suspect run is repeated for twice as long, with steady loads and no further fault. If it
- *    recovers, the recovery was only slow.
- * 2. It is repeated without the temporary trouble. If that run suffers too, a lasting fault can
- *    explain the harm, and the verdict stays. Without such a fault, the load is untested.
- * 3. The first repetition is extended to the least time for a recovery, and further while its
- *    backlog drains. Step 2 is then repeated at that length.
- * 4. If it still has not recovered, the run fails. The other arms of a recovery test, with a tenth
+ * 1. The suspect run is repeated for at least twice as long, with steady loads and no further
+ *    fault. It is extended to the least time for a recovery, and further while its backlog drains.
+ *    If it recovers, the recovery was only slow.
+ * 2. It is repeated at that length without the temporary trouble. If that run suffers too, a
+ *    lasting fault can explain the harm, and the verdict stays. Without such a fault, the load is
+ *    untested.
+ * 3. Otherwise the run fails. The other arms of a recovery test, with a tenth
  *    of the load as the mitigation, tell whether the failure is metastable.
  *
  * Example: after a partition, a replica reconnects every 2 s until the end of the run. It still
@@ -20,6 +20,7 @@
 #include "sim/worker/run/diagnosis.h"
 
 #include "analysis/metastability/arm_plan.h"
+#include "analysis/metastability/arm_spec.h"
 #include "analysis/metastability/loop_rule.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/metastability/trigger.h"
@@ -80,16 +81,6 @@ static bool is_explained(const struct run_spec *spec, const struct run_result *r
     return is_any;
 }
 
-/* True if a longer run can continue a load that was steady after a temporary trouble. */
-static bool follows_trouble(const struct run_spec *spec, const struct run_result *result)
-{
-    const struct fault_span_options options = {.spec = spec, .selection = FAULT_SPAN_TEMPORARY};
-    const struct fault_span trouble = fault_span_of(&options, &result->faults, result->fault_total);
-    const int64_t steady_ns = load_shape_steady_until_ns(spec);
-    return (trouble.count > 0 || spec->mix != NULL) && !trouble.is_truncated &&
-           (steady_ns > trouble.end_ns || steady_ns == spec->limit_ns);
-}
-
 /* Leaves the usual work in the result, for the longer run. */
 static bool has_extra_work(const struct control_subject *subject, const struct fault_span *faults,
                            struct run_result *result)
@@ -112,7 +103,8 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
 {
     const struct run_spec *spec = &subject->cell->spec;
     const struct world *world = subject->runner->world;
-    const bool is_low = spec->mix != NULL && result->recovery_ns == RESULT_RECOVERY_NEVER;
+    const bool is_low = result->recovery_ns == RESULT_RECOVERY_NEVER &&
+                        (spec->mix != NULL || fault_span_is_followed(spec, result));
     const bool is_harmed =
         result->suspect_until_ns > 0 || (spec->mix != NULL && result->violations.count > 0);
     const bool is_allowed = result->has_allowed_harm && result->suspect_until_ns == 0;
@@ -128,7 +120,7 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
         result->is_suspect =
             (world->work != NULL && has_extra_work(subject, &faults, result)) || is_low;
     }
-    result->is_suspect |= is_harmed && follows_trouble(spec, result);
+    result->is_suspect |= is_harmed && fault_span_is_followed(spec, result);
     if (!result->is_suspect) {
         vec_clear(&result->work);
     }
@@ -152,13 +144,16 @@ static bool is_cut(const struct diagnosis *diagnosis)
     return diagnosis->doubled.is_cut || diagnosis->doubled.verdict == VERDICT_ERROR;
 }
 
-/* The rule does not count a late success as a failure, so most requests must also be in time. */
+/* The rule does not count a late success as a failure, so most requests must also be in time. A
+ * busy system that has recovered may end in a burst, as long as it keeps pace with its load. */
 static bool is_served(const struct diagnosis *diagnosis)
 {
     const struct run_result *doubled = &diagnosis->doubled;
+    const struct run_spec *test = diagnosis->test;
     return !is_cut(diagnosis) && doubled->lag.state == RECOVERY_IN_TIME &&
-           2 * metastability_final_millionths(diagnosis->test, doubled) >=
-               part_kept_millionths(diagnosis->test);
+           (2 * metastability_final_millionths(test, doubled) >= part_kept_millionths(test) ||
+            (metastability_is_draining(test, doubled) &&
+             metastability_recovery_ns(test, doubled) >= 0));
 }
 
 static void run_doubled(struct diagnosis *diagnosis, int64_t until_ns)
@@ -181,7 +176,8 @@ static bool has_healthy_control(struct diagnosis *diagnosis)
     arms_begin(arms, diagnosis->test, diagnosis->request->seed, diagnosis->run, diagnosis->context);
     const int64_t usual = metastability_final_millionths(diagnosis->test, arms->control);
     asked->ratio_millionths = asked->ratio_millionths * usual / UNITS_RATIO_ONE;
-    return arms->control->is_cut || 2 * usual >= UNITS_RATIO_ONE;
+    return arms->control->is_cut || 2 * usual >= UNITS_RATIO_ONE ||
+           metastability_is_draining(diagnosis->test, arms->control);
 }
 
 /* The system also fails without the temporary trouble. It must not pass for that reason. */
@@ -283,7 +279,7 @@ static bool is_failure(const struct diagnosis *diagnosis, const struct run_resul
         return proof->lag.hidden > RESULT_HIDDEN_HARMLESS;
     }
     return proof->is_metastable ||
-           (follows_trouble(spec, result) && !has_lasting_change(spec, result));
+           (fault_span_is_followed(spec, result) && !has_lasting_change(spec, result));
 }
 
 /* The trigger arm is repeated for its time series alone. */
@@ -324,18 +320,15 @@ static void prove(struct diagnosis *diagnosis, struct run_result *result)
 static void diagnose(struct diagnosis *diagnosis, struct run_result *result)
 {
     const struct run_spec *test = diagnosis->test;
-    run_doubled(diagnosis, result->suspect_until_ns + VERDICT_STABLE_NS);
+    /* A harm that outlasts the run or fails a check will probably need the probe arm. A doubled arm
+     * that is shorter than that one would have to be repeated. */
+    const bool needs_probe =
+        result->suspect_until_ns > test->limit_ns || result->violations.count > 0;
+    run_doubled(diagnosis, max_i64(result->suspect_until_ns + VERDICT_STABLE_NS,
+                                   needs_probe ? arm_spec_limit_ns(test, ARM_PROBE) : 0));
+    await_recovery(diagnosis);
     const bool needs_control = !is_served(diagnosis) && !is_cut(diagnosis);
     if (needs_control && !has_healthy_control(diagnosis)) {
-        doubt_unless_changed(diagnosis, result);
-        return;
-    }
-    await_recovery(diagnosis);
-    /* A mild overload takes time to fill the queues. */
-    const bool has_outrun_control = test->metastability.doubled_ns >
-                                    max_i64(test->metastability.control_ns, 2 * test->limit_ns);
-    if (has_outrun_control && !is_served(diagnosis) && !is_cut(diagnosis) &&
-        !has_healthy_control(diagnosis)) {
         doubt_unless_changed(diagnosis, result);
         return;
     }
@@ -348,8 +341,7 @@ static void diagnose(struct diagnosis *diagnosis, struct run_result *result)
         take_recovery(diagnosis, &diagnosis->doubled,
                       metastability_recovery_ns(test, &diagnosis->doubled), result);
     }
-    if (!is_served(diagnosis) ||
-        (has_loop_signs(diagnosis, result) && (needs_control || has_healthy_control(diagnosis)))) {
+    if (needs_control || (has_loop_signs(diagnosis, result) && has_healthy_control(diagnosis))) {
         prove(diagnosis, result);
     }
 }
