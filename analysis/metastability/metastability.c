@@ -733,12 +733,31 @@ static enum metastability_match match(const struct run_spec *spec, const struct 
                                                                      : METASTABILITY_DIFFERS;
 }
 
+/* A run has one recovery time. It is the one that the run would have without the test, unless the
+ * test states other terms, counts from another fault, or has seen the recovery in a longer arm. */
+static void settle_recovery_time(const struct run_spec *spec, struct run_result *result)
+{
+    const bool has_doubled = result_arm_find(result, ARM_DOUBLED) != NULL;
+    struct result_arm *arm = vec_at(&result->arms, has_doubled ? ARM_DOUBLED : ARM_TRIGGER);
+    const struct fault_span_options options = {.spec = spec, .selection = FAULT_SPAN_TESTED};
+    const struct fault_span faults = fault_span_of(&options, &result->faults, result->fault_total);
+    if (result->metastability != METASTABILITY_STABLE || spec->metastability.is_implied) {
+        return;
+    }
+    if (result->recovery_ns >= 0 && !spec->metastability.has_own_terms &&
+        faults.end_ns == arm->since_ns) {
+        arm->after_ns = result->recovery_ns;
+    }
+    result->recovery_ns = arm->after_ns;
+}
+
 void metastability_decide(const struct run_spec *spec, struct run_result *result)
 {
     ASSERT(result->metastability == METASTABILITY_NONE);
     settle_suspicion(result);
     result->metastability = verdict_of(result);
     result->is_metastable = result->metastability == METASTABILITY_METASTABLE;
+    settle_recovery_time(spec, result);
     if (has_lagging_part(result)) {
         char metric[RESULT_METRIC_SIZE];
         (void)snprintf(metric, sizeof(metric), METASTABILITY_METRIC_KIND "%s", result->lag.name);

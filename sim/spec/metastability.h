@@ -35,6 +35,7 @@ struct spec_metastability {
     int64_t hold_ns;         /* ... for this long */
     int64_t within_ns;       /* a run that recovers this soon after the trigger is not extended */
     bool is_within_required; /* the scenario states it, so a later recovery fails */
+    bool has_own_terms;      /* it states a deadline or a tolerance */
     struct spec_place within_place; /* line 0: the default */
     int64_t left_ns; /* scheduled run time after the trigger; random timing may use more */
     /* a sequential test over the seeds decides the cells that must be stable: P(stuck) <=

@@ -516,7 +516,7 @@ static struct spec_metastability test_of_suspect(const struct run_spec *spec)
                                        .shed_to = SPEC_OWN_SHED_TO,
                                        .probe_ns = max_i64(spec->limit_ns, VERDICT_STABLE_NS),
                                        .ratio_millionths = UNITS_RATIO_ONE / 100 * 95,
-                                       .timeouts_max = RNG_ALWAYS / 100,
+                                       .timeouts_max = (RNG_ALWAYS + 50) / 100, /* 1%, rounded */
                                        .hold_ns = 5 * NS_PER_S,
                                        .within_ns = max_i64(spec->limit_ns / 2, VERDICT_STABLE_NS)};
 }
@@ -568,6 +568,10 @@ static void read_metastability(struct build *build)
         build_complain(build, view, "recovered", err_kind_or(&err, MISTAKE_INVALID_CONDITION), "%s",
                        err.text);
     }
+    const struct spec_metastability usual = test_of_suspect(spec);
+    asked->has_own_terms = asked->is_within_required || asked->hold_ns != usual.hold_ns ||
+                           asked->ratio_millionths != usual.ratio_millionths ||
+                           asked->timeouts_max != usual.timeouts_max;
     uint32_t count = view_count(view, "trigger");
     if (count == 0) {
         spec_mark_triggers(spec);

@@ -58,6 +58,28 @@ for rate in 48 49; do
         --set system.options.queueLimit=0 --set load.users.rate=$rate/s --set faults.stall.duration=10s
 done
 
+# A busy queue without retries has long bursts of timeouts with and without the pause. Each run still has a recovery time.
+busy()
+{
+    storm --set 'system.options={serviceTime: 50ms, uses: time}' --set client.retry.maxAttempts=1 --set "load.users.rate=$1/s" \
+        --set "time={warmup: 5s, limit: $2}" --set faults.stall.at=15s --set faults.stall.duration=10s --recheck 0% "${@:3}"
+}
+timed='[.answer.rows[] | select(.topic == "recovery").text | startswith("none")] == [false]'
+expect_outcome 0 "$timed" -- busy 14 120s --set client.timeout=500ms --seeds 1..20
+expect_outcome 0 "$timed" -- busy 18 200s --seeds 78..83
+expect_outcome 0 "$timed" -- busy 19 60s --seeds 1..60
+
+# A recovery test without a deadline or tolerance keeps the run's recovery time, and each run has only one.
+delayed()
+{
+    storm --set 'faults=[{name: slow, kind: NetworkChaos, action: delay, mode: all, clients: true, delay: 2s, at: 10s, duration: 5s}]' \
+        --set 'system.options={serviceTime: 10ms, serviceLaw: deterministic}' --set 'load={users: {rate: 20/s}}' \
+        --set client.retry.maxAttempts=1 --set time.limit=60s "$@"
+}
+expect_outcome 0 '.cells[0].recovery_s == 0' -- delayed
+expect_outcome 0 '.cells[0] | [.recovery_s, .arms.recovery_s] == [0, 0]' -- delayed --set metastability.trigger=slow
+expect_outcome 0 '.cells[0] | [.recovery_s, .arms.recovery_s] == [1, 1]' -- delayed --set 'metastability={timeouts: 0%}'
+
 # At this load, the run without the pause collapses too. That does not acquit the system.
 expect_outcome 3 '.findings == []' -- storm --set 'load.users={rate: 49/s, arrivals: poisson}' --set client.retry.backoff=none \
     --set faults.stall.at=5s --set time.limit=10s --set system.options.queueLimit=0 --set client.timeout=500ms
