@@ -14,6 +14,7 @@
 #include "sim/base/order.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/fault_background.h"
+#include "sim/spec/node_names.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
 
@@ -118,4 +119,45 @@ struct fault_span calm_excuses(const struct calm *calm, enum fault_span_endless 
                                                .reach = &calm->reach,
                                                .timeout_ns = calm->timeout_ns};
     return fault_span_of(&options, &calm->result->faults, calm->result->fault_total);
+}
+
+/* A list that was cut off may name any node. */
+static bool has_hit(const struct result_fault *injection, const char *node)
+{
+    char list[sizeof(injection->target) + 2];
+    char entry[SPEC_NODE_NAME_SIZE + 2];
+    (void)snprintf(list, sizeof(list), ",%s,", injection->target);
+    (void)snprintf(entry, sizeof(entry), ",%s,", node);
+    return strlen(injection->target) + 1 == sizeof(injection->target) ||
+           strstr(list, entry) != nullptr;
+}
+
+static bool is_lost(const struct calm *calm, const struct spec_group *group, sq_node node)
+{
+    char name[SPEC_NODE_NAME_SIZE];
+    bool is_found = false;
+    for (uint32_t i = 0; i < calm->result->faults.count && !is_found; i++) {
+        const struct result_fault *injection = vec_at(&calm->result->faults, i);
+        const struct spec_fault *fault = fault_span_source(calm->spec, injection);
+        is_found = fault != nullptr && fault_span_loses_node(fault) &&
+                   has_hit(injection, spec_node_name(calm->spec, group, node, name));
+    }
+    return is_found;
+}
+
+/* The load's target may be a quorum store. A pair behind it is usually a primary and a standby. */
+bool calm_has_enough_nodes(const struct calm *calm, const struct spec_load *load)
+{
+    for (uint32_t i = 0; i < calm->spec->group_count; i++) {
+        const struct spec_group *group = &calm->spec->groups[i];
+        uint32_t lost = 0;
+        for (sq_node node = group->first; node < group->first + group->count; node++) {
+            lost += node_set_has(&calm->reach, node) && is_lost(calm, group, node) ? 1 : 0;
+        }
+        const bool needs_majority = i == load->client.target_group;
+        if (2 * lost > group->count || (2 * lost == group->count && needs_majority)) {
+            return false;
+        }
+    }
+    return true;
 }

@@ -26,5 +26,8 @@ bool calm_is_disturbed(const struct calm *calm, const struct result_fault *injec
                        struct fault_gap gap, int64_t success_ns);
 /* The faults that could make any request fail. */
 struct fault_span calm_excuses(const struct calm *calm, enum fault_span_endless endless);
+/* True if the faults that never end leave the load a majority of its target, and at least half of
+ * each other group that it needs. */
+bool calm_has_enough_nodes(const struct calm *calm, const struct spec_load *load);
 
 #endif

@@ -92,6 +92,12 @@ static bool is_selected(const struct fault_span_options *options, const struct s
     UNREACHABLE();
 }
 
+bool fault_span_loses_node(const struct spec_fault *fault)
+{
+    return fault->has_no_end && (spec_removes_node(fault->action) ||
+                                 fault_traits[fault->action].life == FAULT_LIFE_FREEZE);
+}
+
 static bool is_over_at_once(const struct fault_span_options *options,
                             const struct spec_fault *fault)
 {
@@ -104,7 +110,7 @@ static bool is_over_at_once(const struct fault_span_options *options,
     case FAULT_SPAN_ENDLESS_LASTS:
         return false;
     case FAULT_SPAN_REMOVAL_IS_OVER:
-        return spec_removes_node(fault->action);
+        return fault_span_loses_node(fault);
     }
     UNREACHABLE();
 }

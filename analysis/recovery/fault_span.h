@@ -26,7 +26,7 @@ enum fault_span_endless {
     FAULT_SPAN_ENDLESS_IS_OVER, /* once injected, because a check asks for recovery in spite of it
                                  */
     FAULT_SPAN_ENDLESS_LASTS,   /* without a check, the outage may be the scenario's purpose */
-    FAULT_SPAN_REMOVAL_IS_OVER, /* only if it removes a node, whose peers must take over */
+    FAULT_SPAN_REMOVAL_IS_OVER, /* only if it loses a node, whose peers must take over */
 };
 
 struct fault_span_options {
@@ -75,6 +75,8 @@ bool fault_span_is_followed(const struct run_spec *spec, const struct run_result
 /* The scenario's fault behind an injection; NULL for a surge. */
 const struct spec_fault *fault_span_source(const struct run_spec *spec,
                                            const struct result_fault *injection);
+/* True if the fault kills or freezes nodes, and never ends. */
+bool fault_span_loses_node(const struct spec_fault *fault);
 /* False if the fault can affect none of these nodes. */
 bool fault_span_can_reach(const struct spec_fault *fault, const struct node_set *reach);
 

@@ -391,13 +391,12 @@ static void review_recovery(struct review *review, uint32_t index)
     }
 }
 
-/* After the scenario has removed a node, a total outage may be its purpose, and so may any outage
- * under a check of safety. Otherwise the other nodes must take over. */
+/* After the scenario has lost nodes, the others must take over. A total outage is the scenario's
+ * purpose if too few are left. A partial one may be its purpose under a check of safety. */
 static void review_removal(struct review *review, uint32_t index)
 {
     const struct run_spec *spec = review->run->spec;
-    const bool must_take_over = spec->check_count == 0 && part_has_user_code(spec);
-    if (!must_take_over || review->observed != 0) {
+    if (!part_has_user_code(spec) || review->observed != 0) {
         return;
     }
     const struct fault_span faults = calm_excuses(&review->calm, FAULT_SPAN_REMOVAL_IS_OVER);
@@ -406,7 +405,8 @@ static void review_removal(struct review *review, uint32_t index)
         return;
     }
     const bool is_total_outage = review->load_success_ns <= terms.due_ns;
-    if (!is_total_outage) {
+    if (is_total_outage ? calm_has_enough_nodes(&review->calm, review->load)
+                        : spec->check_count == 0) {
         const struct recovery_finding finding = recovery_of_load(&terms, index);
         if (finding.answer.state == RECOVERY_NEVER) {
             observe_finding(review, &finding);

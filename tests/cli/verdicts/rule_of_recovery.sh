@@ -33,6 +33,24 @@ expect 0 -- flaky --set "$again" --set system.options.later=0
 lag="faults=[$crash, {name: lag, kind: NetworkChaos, action: delay, delay: {latency: 1ms}, clients: true, at: 12s, duration: forever}]"
 expect 1 -- flaky --set "$lag"
 
+# Short outages that recur since the crash are no recovery, even if the run sees only two. Those that the system always has are one.
+stalls=(--set system.options.later=0 --set time.limit=65s)
+expect_outcome 1 'signatures == ["degraded"]' -- flaky "${stalls[@]}" --set system.options.stallsFrom=2
+expect_outcome 0 '.cells[0].recovery_s != null' -- flaky "${stalls[@]}" --set system.options.stallsFrom=1
+
+# loses ACTION NODES: they never return, and the clients stay with the first node.
+loses()
+{
+    flaky --set system.nodes=3 --set system.options.later=0 --set 'client={route: first, retry: {maxAttempts: 1}}' "${@:3}" \
+        --set "faults=[{name: loss, kind: NodeChaos, action: $1, mode: all, selector: {node: [$2]}, at: 10s, duration: forever}]"
+}
+for action in kill pause; do
+    expect_outcome 3 'claim("untested-load: users").status == 3' -- loses $action n1
+    expect 0 -- loses $action 'n1, n2'
+done
+expect 0 -- loses kill n1 --set 'client.retry={maxAttempts: 3, retryOn: [connection-refused, timeout]}'
+expect 0 -- loses pause n1 --set 'accept=[untested-load]'
+
 # Retries hide a dead replica from every threshold. Only `accept` tolerates it, and it needs a new run under a check.
 hidden=(--set system.nodes=2 --set system.options.later=1000
     --set 'client={route: round-robin, retry: {maxAttempts: 3, elsewhere: true, retryOn: [overloaded, connection-refused, timeout]}}')
