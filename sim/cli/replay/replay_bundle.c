@@ -206,6 +206,7 @@ static int await_original(struct packing *packing, pid_t pid, int file)
                            "replay",
                            arena_printf(&packing->arena, "/proc/self/fd/%d", dup(packing->file)),
                            arena_printf(&packing->arena, "--format=json=/proc/self/fd/%d", json),
+                           "--reruns=0", /* the search for a cause changes no verdict */
                            catalog_allows_programs() ? "--allow-processes" : NULL,
                            NULL};
     (void)dup2(create_memory_file(MFD_CLOEXEC), STDOUT_FILENO); /* discards the text */
