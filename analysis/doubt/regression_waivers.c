@@ -4,6 +4,7 @@
  * that only say that a part was idle or untested. */
 #include "analysis/doubt/interference.h"
 
+#include "sim/spec/cpu_cost.h"
 #include "sim/spec/judging.h"
 
 #include <string.h>
@@ -24,6 +25,12 @@ static bool is_waived_doubt(const struct run_spec *spec, const struct interferen
     if (found->kind == INTERFERENCE_FAILED_COMMAND) {
         return !spec_has_check(spec, found->subject) &&
                !is_listed(&spec->regression.faults, found->subject);
+    }
+    if (found->kind == INTERFERENCE_NO_CPU_COST) { /* an idle slowdown is like any idle fault */
+        const size_t length = strlen(CPU_COST_FAULT_PREFIX);
+        return found->subject != nullptr &&
+               strncmp(found->subject, CPU_COST_FAULT_PREFIX, length) == 0 &&
+               !is_listed(&spec->regression.faults, found->subject + length);
     }
     if (found->kind == INTERFERENCE_NOTHING_CHECKED || found->kind == INTERFERENCE_UNTESTED_CHECK ||
         found->kind == INTERFERENCE_UNTESTED_ASSERTION) {

@@ -65,6 +65,8 @@ trusted --set system.host.cpu.perOperation=0s --set system.host.cpu.perMessage=2
 doubted main.perTimer --set system.model=./paying.so --set system.host.cpu.perTimer=1ms
 
 doubted faults.slow "$slow" "$latency" --set system.host=null
+warned faults.slow "$slow" "$latency" --set system.host=null --set 'regression={loads: [users]}'
+doubted faults.slow "$slow" "$latency" --set system.host=null --set 'regression={faults: [slow]}'
 trusted "$slow" "$latency" --set system.host=null --set system.model=./paying.so
 trusted "$slow" "$latency" --set system.host.cpu.perOperation=0s --set system.host.cpu.perMessage=50us
 
