@@ -12,8 +12,8 @@
  * 2. It is repeated at that length without the temporary trouble. If that run suffers too, a
  *    lasting fault can explain the harm, and the verdict stays. Without such a fault, the load is
  *    untested.
- * 3. Otherwise the run fails. The other arms of a recovery test, with a tenth
- *    of the load as the mitigation, tell whether the failure is metastable.
+ * 3. Otherwise the run fails. The other arms of a recovery test, with a tenth of the load as the
+ *    mitigation, tell whether the failure is metastable.
  *
  * Example: after a partition, a replica reconnects every 2 s until the end of the run. It still
  * does so in the longer run, but not after 40 s of less load. The seed fails as `metastable`. */
@@ -103,8 +103,10 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
 {
     const struct run_spec *spec = &subject->cell->spec;
     const struct world *world = subject->runner->world;
+    /* A run without a recovery time must not pass before a longer one has found that time. */
     const bool is_low = result->recovery_ns == RESULT_RECOVERY_NEVER &&
-                        (spec->mix != NULL || fault_span_is_followed(spec, result));
+                        (spec->mix != NULL ||
+                         (result->violations.count == 0 && fault_span_is_followed(spec, result)));
     const bool is_harmed =
         result->suspect_until_ns > 0 || (spec->mix != NULL && result->violations.count > 0);
     const bool is_allowed = result->has_allowed_harm && result->suspect_until_ns == 0;
