@@ -94,7 +94,8 @@ report 0 control control.yaml
 expect 0 'class="outcome bad"' '!PASS' 'class="finding">.*action=kill' 'sqlite [0-9]' 'replay .*action=wipe' '<table' -- top control
 expect 0 '^finding story rows$' -- sh -c "sed '/class=.fold/,\$d' control/report/index.html |
     grep -oE '\"(finding|story|rows)\">' | tr -d '\">' | xargs"
-expect 0 "^$orange $orange $blue $blue\$" -- bar_colors control/report/first.svg
+# The last two bars are the success rates, because the kill fails some requests.
+expect 0 "^$orange $orange $blue $blue $blue $blue\$" -- bar_colors control/report/first.svg
 # The proof is the acknowledgement of a write and a read of its key.
 proof=$(grep -oP '<text class="proof"[^>]*>.*?\K(update|read) key [0-9]+' control/report/first.svg | xargs)
 holds "the proof is '$proof'" grep -Eqx 'update key ([0-9]+) read key \1' <<<"$proof"
