@@ -3,7 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
-newest=$(squall explain squall | sed -n 's/^ *range: 1 [a-z]* //p')
+newest=$(squall explain squall | sed -n 's/^ *range: [0-9]* [a-z]* //p')
 for template in $(squall new | awk '$1 == "squall" {print $3}'); do
     squall new "$template" "listed-$template.yaml" >/dev/null
     holds "$template has the newest format version" grep -qx "squall: $newest" "listed-$template.yaml"

@@ -59,11 +59,12 @@ while read -r word family scope reach key <&3; do
             expect_replay 0 -- "${replay[@]}"
         else
             expect_replay 3 ".reason == \"$word\"" -- "${replay[@]}"
-            [[ $reach = CUT || $word = io-limit ]] ||
+            [[ $reach = CUT || $word = io-limit || $word = fatal-refusal ]] ||
                 expect_replay 0 -- "${replay[@]}" --set "accept=[$word, untested-load, untested-request]"
         fi
     fi
     [ "$word" != io-limit ] || continue # its only run has no verdict, even if the cause is accepted
+    [ "$word" != fatal-refusal ] || continue # accepted, the failure is the program's own (blame.sh)
     # Some of these limits make all requests of a kind fail.
     expect_outcome 0 "$(found "$word") | is({status: 0, expected: true})" -- \
         run "$word" --set "accept=[$word, untested-load, untested-request]"
