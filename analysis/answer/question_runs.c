@@ -184,10 +184,13 @@ static bool is_in_microseconds(const struct spec_threshold *threshold)
     return threshold->limit.metric == THRESHOLD_GAUGE && text_glob("*-us", threshold->gauge.name);
 }
 
-/* The mean of a gauge whose samples are 0 or 1. */
+/* The mean of a gauge whose samples are 0 or 1, or the share of runs that have a duration. */
 static bool is_fraction(const struct spec_threshold *threshold)
 {
     const char *name = threshold->gauge.name;
+    if (threshold_rule(&threshold->limit)->kind == VALUE_DURATION) {
+        return threshold->limit.aggregation == THRESHOLD_RATE;
+    }
     return name != NULL && threshold->limit.aggregation == THRESHOLD_AVG &&
            (strcmp(name, "client.stale") == 0 || strcmp(name, "client.taken-again") == 0);
 }
@@ -340,8 +343,8 @@ static const char *title_of(const struct answering *answering,
 /* The seconds in one unit of the threshold's values; 0: they are no durations. */
 static double unit_s_of(const struct spec_threshold *threshold)
 {
-    const bool is_duration = threshold_rule(&threshold->limit)->kind == VALUE_DURATION &&
-                             !threshold_is_share(&threshold->limit);
+    const bool is_duration =
+        threshold_rule(&threshold->limit)->kind == VALUE_DURATION && !is_fraction(threshold);
     return is_duration ? 1e-9 : is_in_microseconds(threshold) ? 1e-6 : 0;
 }
 
