@@ -36,6 +36,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/load_shape.h"
 #include "sim/spec/part.h"
+#include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/run/control/replica_reference.h"
 #include "sim/worker/run/observations.h"
@@ -81,6 +82,21 @@ static bool is_explained(const struct run_spec *spec, const struct run_result *r
     return is_any;
 }
 
+static bool limits_recovery_time(const struct run_spec *spec)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        has_any |= spec->thresholds[i].limit.metric == THRESHOLD_RECOVERY;
+    }
+    return has_any;
+}
+
+/* True if the scenario allows all harm that the run has shown. */
+static bool is_allowed(const struct run_result *result)
+{
+    return result->has_allowed_harm && result->suspect_until_ns == 0;
+}
+
 /* Leaves the usual work in the result, for the longer run. */
 static bool has_extra_work(const struct control_subject *subject, const struct fault_span *faults,
                            struct run_result *result)
@@ -109,10 +125,10 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
                          (result->violations.count == 0 && fault_span_is_followed(spec, result)));
     const bool is_harmed =
         result->suspect_until_ns > 0 || (spec->mix != NULL && result->violations.count > 0);
-    const bool is_allowed = result->has_allowed_harm && result->suspect_until_ns == 0;
+    const bool needs_time = is_low && limits_recovery_time(spec);
     result->is_suspect = false;
-    if ((!is_harmed && !is_low && world->work == NULL) || is_allowed || !part_has_diagnosis(spec) ||
-        is_explained(spec, result)) {
+    if ((!is_harmed && !is_low && world->work == NULL) || (is_allowed(result) && !needs_time) ||
+        !part_has_diagnosis(spec) || is_explained(spec, result)) {
         return;
     }
     const struct fault_span faults = fault_span_of(&(struct fault_span_options){.spec = spec},
@@ -329,6 +345,13 @@ static void diagnose(struct diagnosis *diagnosis, struct run_result *result)
     run_doubled(diagnosis, max_i64(result->suspect_until_ns + VERDICT_STABLE_NS,
                                    needs_probe ? arm_spec_limit_ns(test, ARM_PROBE) : 0));
     await_recovery(diagnosis);
+    if (is_served(diagnosis)) {
+        take_recovery(diagnosis, &diagnosis->doubled,
+                      metastability_recovery_ns(test, &diagnosis->doubled), result);
+    }
+    if (is_allowed(result)) {
+        return; /* only its recovery time was in question */
+    }
     const bool needs_control = !is_served(diagnosis) && !is_cut(diagnosis);
     if (needs_control && !has_healthy_control(diagnosis)) {
         doubt_unless_changed(diagnosis, result);
@@ -338,10 +361,6 @@ static void diagnose(struct diagnosis *diagnosis, struct run_result *result)
     if (is_cut(diagnosis) || (result->has_allowed_harm && !is_served(diagnosis))) {
         observations_doubt_recovery(test, result);
         return;
-    }
-    if (is_served(diagnosis)) {
-        take_recovery(diagnosis, &diagnosis->doubled,
-                      metastability_recovery_ns(test, &diagnosis->doubled), result);
     }
     if (needs_control || (has_loop_signs(diagnosis, result) && has_healthy_control(diagnosis))) {
         prove(diagnosis, result);

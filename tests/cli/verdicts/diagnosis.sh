@@ -68,6 +68,9 @@ timed='[.answer.rows[] | select(.topic == "recovery").text | startswith("none")]
 expect_outcome 0 "$timed" -- busy 14 120s --set client.timeout=500ms --seeds 1..20
 expect_outcome 0 "$timed" -- busy 18 200s --seeds 78..83
 expect_outcome 0 "$timed" -- busy 19 60s --seeds 1..60
+# A threshold on that time gets it too, even if the run ends before the recovery.
+expect_outcome 0 "$timed" '.answer.text | contains("100%")' -- busy 18 60s --seeds 1..5 --set 'thresholds={recovery: ["rate > 95%"]}'
+expect_outcome 99 '.cells[0].recovery_s == null' -- storm --set 'thresholds={recovery: ["max < 1h"]}'
 
 # A recovery test without a deadline or tolerance keeps the run's recovery time, and each run has only one.
 delayed()
