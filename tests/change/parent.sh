@@ -17,5 +17,6 @@ find "$parent" -exec touch -h -d @1 {} +
 (cd "$1" && find . \( -name '*.[od]' -o -name models.flags \) ! -path './tests/*' ! -path './planted*' \
     -exec cp -p --parents -t "$parent/build/release" {} +)
 mapfile -t changed < <(git diff --name-only --no-renames "$commit")
+make -s -C "$parent" deps # it may need a library that the change has replaced
 make -s -C "$parent" "${changed[@]/#/--what-if=}" all
 echo "$commit" >"$parent/commit"
