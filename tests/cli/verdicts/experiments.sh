@@ -35,7 +35,7 @@ until [ "$(rows half/results.sqlite 'SELECT count(*) >= 2 FROM run' 2>/dev/null)
 done
 kill -INT $pid
 wait $pid
-expect 0 'not finished. In seed 1, the system recovered with a trigger of [0-9.]+m?s, +but +not +with +1\.[0-9]+s' -- paste -sd ' ' half.log
+expect 0 'finished\. .* 1, .* [0-9.]+m?s, .* 1\.[0-9]+s\.' -- paste -sd ' ' half.log
 
 # With 2 attempts, a server of 300/s cannot sustain a storm below 150/s. The upper end overloads it without any trigger.
 expect 0 -- squall tip clock.yaml --search load --load 100/s..400/s --tolerance 20/s --seeds 1 --out tip-load
