@@ -949,12 +949,12 @@ exceptions:
     reason: It needs files in another directory, which tests/cli/kernel/checkouts.sh has.
   - keys: "time.cpuLimit system*.allowCalls"
     reason: They are safeguards for host CPU time and for calls of plugins. These runs trigger neither.
-  - keys: "client.{lateAnswers,dropped}"
-    reason: The other value is the default of version 1. Upgraded files contain it, so it gets no warning.
-  - keys: "squall presets system.model system.groups[].{name,model,nodes}"
+  - keys: "client.lateAnswers"
+    reason: It matters only for an answer that follows its timeout, which not every run has.
+  - keys: "presets system.model system.groups[].{name,model,nodes}"
     kinds: "exact crude is restart placement"
     reason: The format requires them, or fills them in, also when no code runs.
-  - keys: "faults[].kind client.target *.roundTrip disk.default.fsync.points[].at"
+  - keys: "squall faults[].kind client.target *.roundTrip disk.default.fsync.points[].at"
     kinds: anywhere
     reason: They cannot be changed alone at this path. squall refuses every other value.
   - keys: "faults[].{ports,idleTimeout}"
