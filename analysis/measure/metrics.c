@@ -33,7 +33,6 @@ struct series_window {
     uint32_t unwanted;      /* good answers in it that nobody waited for */
     uint32_t good;          /* of those intended in it: OK within one time-out */
     uint32_t answered;      /* of those intended in it: OK in the end */
-    uint32_t closed;        /* of those intended in it: of closed loads */
     uint32_t cut_off;       /* of those intended in it: open at the end, for less than a time-out */
     uint32_t judged_attempts; /* of those intended in it and not cut off: all their attempts */
 };
@@ -143,13 +142,6 @@ static bool is_load(const struct metrics *metrics, const struct sq_operation *op
            !spec_is_detector(spec, operation->load) && metrics_is_here(metrics, operation->load);
 }
 
-/* Does its user wait for an answer before the next one? */
-static bool is_closed(const struct metrics *metrics, const struct sq_operation *operation)
-{
-    const struct run_spec *spec = metrics->spec;
-    return operation->load < spec->load_count && spec_load_is_closed(&spec->loads[operation->load]);
-}
-
 static bool is_counted(const struct metrics *metrics, const struct sq_operation *operation)
 {
     return operation->intended >= metrics->spec->warmup_ns;
@@ -227,7 +219,6 @@ void metrics_on_invoke(struct metrics *metrics, const struct sq_operation *opera
     advance(metrics, operation->invoked);
     struct series_window *window = window_of_time(metrics, operation->intended);
     window->offered++;
-    window->closed += is_closed(metrics, operation);
     availability_at(metrics, availability_index(metrics, operation->intended))->offered++;
     metrics->offered += is_counted(metrics, operation);
     metrics->in_flight++;
@@ -573,7 +564,6 @@ static struct metrics_sum sum_of(const struct metrics *metrics, int64_t index)
     const struct series_window *window = vec_at(&metrics->windows, (uint32_t)index);
     return (struct metrics_sum){
         .asked = window->offered,
-        .closed = window->closed,
         .judged = window->offered - window->cut_off,
         .good = window->good,
         .answered = window->answered,
@@ -587,24 +577,10 @@ void metrics_sum_add(const struct metrics *metrics, int64_t window, struct metri
 {
     const struct metrics_sum one = sum_of(metrics, window);
     sum->asked += one.asked;
-    sum->closed += one.closed;
     sum->judged += one.judged;
     sum->good += one.good;
     sum->answered += one.answered;
     sum->ok += one.ok;
     sum->failed += one.failed;
     sum->info += one.info;
-}
-
-void metrics_sum_take(const struct metrics *metrics, int64_t window, struct metrics_sum *sum)
-{
-    const struct metrics_sum one = sum_of(metrics, window);
-    sum->asked -= one.asked;
-    sum->closed -= one.closed;
-    sum->judged -= one.judged;
-    sum->good -= one.good;
-    sum->answered -= one.answered;
-    sum->ok -= one.ok;
-    sum->failed -= one.failed;
-    sum->info -= one.info;
 }

@@ -105,7 +105,6 @@ void metrics_windows(struct metrics *metrics, struct vec *windows);
 /* After metrics_finish: what whole windows of the series have. */
 struct metrics_sum {
     uint64_t asked;    /* operations that were meant to start in them */
-    uint64_t closed;   /* of these, those of closed loads */
     uint64_t judged;   /* of these, those that the end did not cut off */
     uint64_t good;     /* of these, OK within one time-out */
     uint64_t answered; /* of those asked, OK in the end */
@@ -113,8 +112,7 @@ struct metrics_sum {
     uint64_t failed;   /* operations that failed in them, for certain ... */
     uint64_t info;     /* ... or were given up */
 };
-/* One window more, or less; one that the run has not got is empty. */
+/* One window more; one that the run has not got is empty. */
 void metrics_sum_add(const struct metrics *metrics, int64_t window, struct metrics_sum *sum);
-void metrics_sum_take(const struct metrics *metrics, int64_t window, struct metrics_sum *sum);
 
 #endif

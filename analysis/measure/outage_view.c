@@ -67,13 +67,8 @@ static bool times_of(const struct measure *measure, sq_time now, struct outage_t
 struct recovery_terms outage_view_terms(const struct measure_run *run,
                                         const struct outage_times *times)
 {
-    return (struct recovery_terms){.spec = run->spec,
-                                   .flows = run->flows,
-                                   .start_ns = times->start_ns,
-                                   .end_ns = times->end_ns,
-                                   .due_ns = times->due_ns,
-                                   .ratio_millionths = UNITS_RATIO_ONE,
-                                   .is_check = true};
+    return recovery_terms_of_outage((struct recovery_terms){
+        run->spec, run->flows, times->start_ns, times->end_ns, .due_ns = times->due_ns});
 }
 
 /* At the time limit squall heals all faults, so later responses show nothing. A request that is in
@@ -114,8 +109,7 @@ static bool review_load(const struct measure *measure, uint32_t load,
     const struct recovery_count before = {outage->before, outage->before - outage->before_failed};
     if (outage->recovery == RECOVERY_UNHEALTHY &&
         recovery_is_unlucky(&terms, load, before,
-                            UNITS_RATIO_ONE - (UNITS_RATIO_ONE / VERDICT_MILD_ONE_IN),
-                            VERDICT_ODDS_DEAD)) {
+                            UNITS_RATIO_ONE - (UNITS_RATIO_ONE / VERDICT_MILD_ONE_IN))) {
         struct outage_times excused = *times;
         excused.was_unlucky = true;
         *outage = load_outage_of(&requests, recovery_kind_count(own), &excused, &finding.answer);

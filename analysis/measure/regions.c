@@ -161,13 +161,12 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
 {
     struct regions *regions = measure->state;
     const struct run_spec *spec = measure->run->spec;
-    const struct goodput_recovery_question question = goodput_recovery_usual(spec);
     struct run_result *own = &regions->result;
     for (struct place *place = regions->used; place != NULL; place = place->next) {
         result_clear(own);
         metrics_finish(&place->metrics, now, own);
-        const struct goodput_recovery recovery =
-            goodput_recovery_judge(&place->metrics, measure->run->flows, &question);
+        const struct goodput_recovery recovery = goodput_recovery_judge(
+            &place->metrics, measure->run->flows, goodput_recovery_check(spec));
         struct result_region *region = vec_push(&result->regions);
         result_copy_text(region->name, sizeof(region->name), spec->regions[place->region - 1].name);
         region->offered = own->offered;

@@ -8,10 +8,53 @@
 #include "analysis/metastability/arm_spec.h"
 
 #include "analysis/measure/metrics.h"
-#include "analysis/metastability/trigger.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
+#include "sim/spec/fault_background.h"
 #include "sim/spec/load_shape.h"
+#include "sim/spec/part.h"
+
+/* The runs without the trigger keep the scenario's lasting faults, unless it has no others. */
+struct run_spec *arm_spec_imply(const struct run_spec *spec, struct arena *arena)
+{
+    ASSERT(part_has_diagnosis(spec));
+    struct run_spec *test = arena_memdup(arena, spec, sizeof(*spec));
+    test->faults = arena_memdup(arena, spec->faults, spec->fault_count * sizeof(*spec->faults));
+    test->loads = arena_memdup(arena, spec->loads, spec->load_count * sizeof(*spec->loads));
+    test->metastability.is_asked = true;
+    test->metastability.is_implied = true;
+    spec_mark_rises(test, false);
+    spec_mark_triggers(test);
+    for (uint32_t i = 0; i < test->fault_count && spec_has_temporary_trouble(spec); i++) {
+        struct spec_fault *fault = &test->faults[i];
+        fault->is_trigger &= fault->mixed != NULL || spec_fault_is_temporary(spec, fault);
+    }
+    return test;
+}
+
+void arm_spec_leave_out(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
+{
+    const bool is_marked = spec->metastability.is_asked;
+    *derived = *spec;
+    derived->check_count = 0;
+    derived->relief = (struct spec_relief){0};
+    derived->faults = arena_alloc_array(arena, spec->fault_count + 1, sizeof(*derived->faults));
+    derived->fault_count = 0;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        if (is_marked ? !spec->faults[i].is_trigger
+                      : spec_fault_is_permanent(&spec->faults[i], spec->warmup_ns)) {
+            derived->faults[derived->fault_count++] = spec->faults[i];
+        }
+    }
+    derived->loads = arena_alloc_array(arena, spec->load_count + 1, sizeof(*derived->loads));
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        derived->loads[i] = spec->loads[i];
+        if (is_marked ? spec->loads[i].is_trigger : spec_load_is_surge(spec, i)) {
+            derived->loads[i].duration_ns = 0;
+        }
+    }
+    load_shape_flatten(spec, arena, derived);
+}
 
 static void add_restart(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
 {
@@ -31,65 +74,84 @@ static void add_restart(const struct run_spec *spec, struct arena *arena, struct
     };
 }
 
-int64_t arm_spec_probe_end_ns(const struct run_spec *spec)
+static void add_mitigation(const struct run_spec *spec, struct recovery_request request,
+                           struct arena *arena, struct run_spec *derived)
 {
-    const struct spec_metastability *asked = &spec->metastability;
-    bool is_moment = asked->probe == SPEC_PROBE_RESTART;
-    return spec->limit_ns + (is_moment ? 0 : asked->probe_ns);
+    struct spec_metastability *test = &derived->metastability;
+    test->shed_to = request.probe != test->probe ? SPEC_OWN_SHED_TO : test->shed_to;
+    test->probe = request.probe;
+    test->probe_ns = request.until_ns - spec->limit_ns;
+    derived->relief = (struct spec_relief){
+        .from_ns = spec->limit_ns,
+        .until_ns = request.probe == SPEC_PROBE_RESTART ? spec->limit_ns : request.until_ns,
+        .is_retries_off = request.probe == SPEC_PROBE_RETRIES_OFF,
+        .is_shed = request.probe == SPEC_PROBE_SHED,
+        .shed_to = test->shed_to,
+    };
+    derived->limit_ns = derived->relief.until_ns + recovery_shortest_watch_ns(spec);
+    if (request.probe == SPEC_PROBE_RESTART) {
+        add_restart(spec, arena, derived);
+    }
 }
 
-int64_t metastability_shortest_watch_ns(const struct run_spec *spec)
-{
-    return spec->metastability.within_ns + (2 * spec->metastability.hold_ns);
-}
-
-int64_t arm_spec_limit_ns(const struct run_spec *spec, enum run_arm arm)
-{
-    const struct spec_metastability *asked = &spec->metastability;
-    return arm == ARM_TRIGGER ? spec->limit_ns
-           : arm == ARM_PROBE ? arm_spec_probe_end_ns(spec) + metastability_shortest_watch_ns(spec)
-                              : max_i64(2 * spec->limit_ns,
-                                        arm == ARM_DOUBLED ? asked->doubled_ns : asked->control_ns);
-}
-
-void metastability_derive(const struct run_spec *spec, enum run_arm arm, struct arena *arena,
-                          struct run_spec *derived)
+void arm_spec_derive(const struct run_spec *spec, struct recovery_request request,
+                     struct arena *arena, struct run_spec *derived)
 {
     ASSERT(spec->metastability.is_asked);
-    const struct spec_metastability *asked = &spec->metastability;
     *derived = *spec;
-    if (arm == ARM_TRIGGER) {
+    if (request.arm == ARM_TRIGGER) {
         return;
     }
-    if (arm == ARM_CONTROL) {
-        trigger_leave_out(spec, arena, derived);
+    if (request.arm == ARM_CONTROL) {
+        arm_spec_leave_out(spec, arena, derived);
     }
-    derived->check_count = asked->is_implied ? spec->check_count : 0;
-    derived->limit_ns = arm_spec_limit_ns(spec, arm);
+    derived->check_count = spec->metastability.is_implied ? spec->check_count : 0;
+    derived->limit_ns = request.until_ns;
+    if (request.arm == ARM_PROBE) {
+        add_mitigation(spec, request, arena, derived);
+    }
     load_shape_hold(spec, arena, derived);
-    if (arm == ARM_PROBE) {
-        derived->relief = (struct spec_relief){
-            .from_ns = spec->limit_ns,
-            .until_ns = arm_spec_probe_end_ns(spec),
-            .is_retries_off = asked->probe == SPEC_PROBE_RETRIES_OFF,
-            .is_shed = asked->probe == SPEC_PROBE_SHED,
-            .shed_to = asked->shed_to,
-        };
-        if (asked->probe == SPEC_PROBE_RESTART) {
-            add_restart(spec, arena, derived);
-        }
-    }
-    int64_t times = (derived->limit_ns + spec->limit_ns - 1) / spec->limit_ns;
+    const int64_t times = (derived->limit_ns + spec->limit_ns - 1) / spec->limit_ns;
     derived->event_limit = spec->event_limit * (uint64_t)times;
     derived->cpu_limit_ns = spec->cpu_limit_ns * times;
 }
 
-bool metastability_shares_past(const struct run_spec *spec, const struct run_spec *derived)
+struct recovery_request arm_spec_recall(const struct run_spec *spec, enum run_arm arm,
+                                        const struct run_result *result)
 {
-    bool is_same = derived->limit_ns >= spec->limit_ns && derived->loads == spec->loads &&
-                   derived->faults == spec->faults && metrics_are_alike(spec, derived);
-    for (uint32_t i = 0; i < spec->load_count && is_same; i++) {
-        is_same = spec_load_is_surge(spec, i) == spec_load_is_surge(derived, i);
+    const struct result_arm *row = result != nullptr ? result_arm_find(result, arm) : nullptr;
+    const struct spec_metastability *test = &spec->metastability;
+    if (arm != ARM_PROBE) {
+        return (struct recovery_request){arm, row != nullptr ? row->limit_ns : 2 * spec->limit_ns,
+                                         SPEC_PROBE_NONE};
+    }
+    return (struct recovery_request){
+        arm, row != nullptr ? row->since_ns : spec->limit_ns + test->probe_ns,
+        row != nullptr && row->is_shed ? SPEC_PROBE_SHED : test->probe};
+}
+
+/* Each longer arm has its own copy of a load that it holds. A repeated log may end too early. */
+bool arm_spec_can_continue(const struct run_spec *paused, const struct run_spec *derived)
+{
+    const bool is_held = paused->limit_ns > paused->metastability.watch_ns;
+    bool is_same = paused->metastability.is_asked && derived->faults == paused->faults &&
+                   (is_held || derived->loads == paused->loads) &&
+                   metrics_are_alike(paused, derived);
+    for (uint32_t i = 0; i < paused->load_count && is_same; i++) {
+        const int64_t end_ns = spec_load_end(&paused->loads[i]);
+        is_same = spec_load_is_surge(paused, i) == spec_load_is_surge(derived, i) &&
+                  (end_ns == spec_load_end(&derived->loads[i]) || end_ns > derived->limit_ns);
     }
     return is_same;
+}
+
+bool arm_spec_continue(struct run_spec *paused, const struct run_spec *derived)
+{
+    struct spec_load *loads = paused->loads;
+    const bool can_continue = arm_spec_can_continue(paused, derived);
+    if (can_continue) {
+        *paused = *derived;
+        paused->loads = loads;
+    }
+    return can_continue;
 }

@@ -5,7 +5,7 @@
 #include "analysis/metastability/feedback.h"
 
 #include "analysis/metastability/metastability.h"
-#include "analysis/metastability/trigger.h"
+#include "analysis/recovery/fault_span.h"
 #include "analysis/run/usage_names.h"
 #include "sim/spec/verdict.h"
 
@@ -262,10 +262,10 @@ double feedback_measure(const struct run_spec *spec, const struct run_result *co
         return 0;
     }
     double factor = 0;
-    const struct period usual =
-        control != NULL
-            ? (struct period){control, spec->warmup_ns, spec->limit_ns}
-            : (struct period){result, spec->warmup_ns, trigger_of(spec, result).start_ns};
+    const struct period usual = control != NULL
+                                    ? (struct period){control, spec->warmup_ns, spec->limit_ns}
+                                    : (struct period){result, spec->warmup_ns,
+                                                      fault_span_of_trigger(spec, result).start_ns};
     /* A paused node receives its waiting requests in the window in which the trigger ends. */
     const struct period periods[2] = {usual, {result, arm->since_ns + 1, spec->limit_ns}};
     for (uint32_t i = 0; i < result->hops.count; i++) {

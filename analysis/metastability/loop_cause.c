@@ -9,7 +9,7 @@
  * primary-1 begins each round with a line about its output buffer. */
 #include "analysis/metastability/loop_cause.h"
 
-#include "analysis/metastability/loop_rule.h"
+#include "analysis/recovery/loop_rule.h"
 #include "analysis/recovery/failure_cause.h"
 #include "analysis/run/usage_names.h"
 #include "sim/spec/cause_note.h"

@@ -7,7 +7,7 @@
  * 1. Compare the calls with the time before the faults, and stop if none seem to be missing. This
  *    only saves the extra run of step 2, so tests that have that run anyway start there.
  * 2. Compare the calls with a run of the same seed without faults (call_rule.c).
- * 3. While calls are missing, repeat both runs for longer, until the calls resume or their loss is
+ * 3. While calls are missing, request both runs for longer, until the calls resume or their loss is
  *    proven. If no longer run is possible, the answer is undecided.
  *
  * Example: worker-2 sent "BRPOP jobs" every second, and sends none in the 20 s after the faults.
@@ -156,7 +156,7 @@ const struct flows *call_review_reference(const struct recovery_terms *terms)
         program_groups += spec_runs_programs(&terms->spec->groups[i]);
     }
     const bool is_routine = spec_case_start_ns(terms->spec) > 0 && program_groups > 1;
-    return is_routine ? terms->flows->reference(terms->flows->context) : NULL;
+    return is_routine ? flows_reference(terms->flows) : NULL;
 }
 
 /* ------------------------------------------------------------------------------------ findings */
@@ -175,7 +175,7 @@ static struct call_answer prove(struct recovery_terms *terms, struct call_questi
     while (answer.state >= CALLS_OVERDUE && question->after.until_ns < until_ns_max &&
            !is_proven(terms, question, &answer)) {
         const struct flows *longer = recovery_prolong(terms, question->after.until_ns);
-        const struct flows *usual = longer != NULL ? longer->reference(longer->context) : NULL;
+        const struct flows *usual = longer != NULL ? flows_reference(longer) : NULL;
         if (usual == NULL) {
             break;
         }
@@ -256,8 +256,7 @@ struct reviewing {
 static int64_t patience_ns(const struct reviewing *reviewing)
 {
     const struct recovery_answer *worst = &reviewing->review.finding.answer;
-    const bool may_be_known =
-        reviewing->deficits != NULL && reviewing->terms->spec->known_count > 0;
+    const bool may_be_known = reviewing->terms->spec->known_count > 0;
     return worst->state == RECOVERY_NEVER && !may_be_known ? worst->until_ns : INT64_MAX;
 }
 
@@ -299,7 +298,7 @@ static struct call_review review_hop(const struct recovery_terms *terms,
     const struct flows *usual = call_review_reference(terms);
     const struct suspicion suspicion =
         usual == NULL ? screen(terms, hop) : (struct suspicion){.state = CALLS_FINE};
-    usual = suspicion.state != CALLS_FINE ? flows->reference(flows->context) : usual;
+    usual = suspicion.state != CALLS_FINE ? flows_reference(flows) : usual;
     const struct inquiry inquiry = inquire(terms, hop, usual != NULL ? usual : flows);
     struct reviewing reviewing = {terms, {.is_unused = inquiry.is_unused}, deficits};
     struct call_review *review = &reviewing.review;

@@ -188,6 +188,12 @@ struct fault_span fault_span_of(const struct fault_span_options *options,
     return span;
 }
 
+struct fault_span fault_span_of_trigger(const struct run_spec *spec, const struct run_result *run)
+{
+    const struct fault_span_options options = {.spec = spec, .selection = FAULT_SPAN_TRIGGERS};
+    return fault_span_of(&options, &run->faults, run->fault_total);
+}
+
 bool fault_span_observe(struct fault_span *span, const struct fault_span_options *options,
                         const struct sq_fault_event *event, bool is_new)
 {

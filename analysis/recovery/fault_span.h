@@ -63,6 +63,8 @@ struct fault_span {
 /* After a run. `injections` has a struct result_fault for the first ones of `total`. */
 struct fault_span fault_span_of(const struct fault_span_options *options,
                                 const struct vec *injections, uint64_t total);
+/* Likewise for the trigger of a recovery test. */
+struct fault_span fault_span_of_trigger(const struct run_spec *spec, const struct run_result *run);
 /* During a run, for any number of injections. `is_new`: this is the injection's first event.
  * Returns false for an end that does not count as one. */
 bool fault_span_observe(struct fault_span *span, const struct fault_span_options *options,

@@ -9,7 +9,7 @@
  *    (call_review.c). Retries can hide these failures from clients.
  *
  * The reference is the time before the faults. If that gives no clear result, it is a run of the
- * same seed without faults. A run that ends too soon to tell is repeated for longer, if possible.
+ * same seed without faults. If the run ends too soon to tell, the review requests a longer one.
  *
  * Example: 1% of a load's requests are writes, and after a failover all of those fail. The total
  * stays within the tolerated drop of 2%, but the check of the writes finds the failure. */
@@ -18,58 +18,14 @@
 #include "analysis/recovery/call_review.h"
 #include "sim/base/order.h"
 #include "sim/spec/operation_kind.h"
-#include "sim/spec/outage.h"
 #include "sim/spec/part.h"
 #include "sim/spec/verdict.h"
 
 static const struct flow_filter whole = {FLOW_WHOLE, 0};
 
-bool recovery_judges_load(const struct run_spec *spec, uint32_t load)
-{
-    return !spec_is_detector(spec, load) && !spec->loads[load].is_trigger;
-}
-
 uint32_t recovery_kind_count(const struct spec_load *load)
 {
     return load->requests != NULL ? part_request_count(load) : OPERATION_KIND_COUNT;
-}
-
-/* True if the scenario leaves the system in another state than it began in. With `allows_removal`,
- * stopped nodes and slight delays do not count. */
-static bool is_changed(const struct run_spec *spec, bool allows_removal)
-{
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        const struct spec_fault *fault = &spec->faults[i];
-        const bool is_allowed = spec_removes_node(fault->action) ||
-                                (fault->action == SPEC_ACTION_DELAY &&
-                                 dist_mean(&fault->delay) <= VERDICT_SLOW_NS / VERDICT_MILD_ONE_IN);
-        const bool continues =
-            spec->metastability.is_asked && !fault->is_trigger && !fault->has_no_end;
-        if (!spec_fault_is_permanent(fault, spec->warmup_ns) &&
-            (continues || (fault->has_no_end && !(allows_removal && is_allowed)))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool recovery_has_lasting_fault(const struct run_spec *spec)
-{
-    return is_changed(spec, false);
-}
-
-/* True if the offered load changes by plan, so that earlier requests are no reference for later
- * ones. */
-static bool has_varying_load(const struct run_spec *spec)
-{
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        const struct spec_load *load = &spec->loads[i];
-        if (!load->is_trigger && !spec_load_is_surge(spec, i) &&
-            (load->stage_count + load->access_count > 0 || load->start_ns > spec->warmup_ns)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 const struct request_flow *recovery_twin(const struct flows *flows, const struct request_flow *flow)
@@ -154,23 +110,11 @@ bool recovery_is_draining(const struct recovery_terms *terms)
            VERDICT_UNUSUAL_FACTOR * later_ms > earlier_ms;
 }
 
-static bool has_written_limit(const struct run_spec *spec)
-{
-    if (spec->outage != NULL) {
-        return !spec->outage->is_automatic;
-    }
-    if (spec->metastability.is_asked) {
-        return spec->metastability.is_within_required;
-    }
-    return spec->fleet.episodes.checks_return || part_checks_recovery(spec);
-}
-
 /* A cold cache, a backoff or a backlog may explain a finding until then. `is_visible`: clients see
  * failures. */
 static bool has_waited(const struct recovery_terms *terms, int64_t until_ns, bool is_visible)
 {
-    const int64_t least_ns =
-        is_visible || has_written_limit(terms->spec) ? VERDICT_WITHIN_NS : VERDICT_PROOF_NS;
+    const int64_t least_ns = is_visible ? VERDICT_WITHIN_NS : recovery_proof_ns(terms->spec);
     return until_ns - terms->end_ns >= least_ns && until_ns >= terms->due_ns &&
            !recovery_is_draining(terms);
 }
@@ -191,9 +135,9 @@ const struct flows *recovery_prolong(const struct recovery_terms *terms, int64_t
                                   : VERDICT_LONGER_FACTOR * observed_ns;
     const int64_t limit_ns =
         min_i64(terms->end_ns + wanted_ns, terms->spec->limit_ns + VERDICT_PATIENCE_NS);
-    const bool is_possible = !terms->is_measurement && flows->longer != NULL &&
+    const bool is_possible = !terms->is_measurement && !terms->ends_with_run &&
                              until_ns >= flows->until_ns && limit_ns > until_ns;
-    return is_possible ? flows->longer(flows->context, limit_ns) : NULL;
+    return is_possible ? flows_branch(flows, FLOW_AS_WRITTEN, limit_ns) : NULL;
 }
 
 /* True if the share of slow requests is falling, as it does while a cache refills. */
@@ -254,9 +198,9 @@ static struct recovery_finding observe(struct recovery_terms terms, const struct
 /* ------------------------------------------------------------------------------------ requests */
 
 /* An early fault leaves no other reference than the warm-up. */
-static struct recovery_question question_of(const struct recovery_terms *terms,
-                                            const struct request_flow *flow,
-                                            struct flow_filter filter)
+struct recovery_question recovery_question_of(const struct recovery_terms *terms,
+                                              const struct request_flow *flow,
+                                              struct flow_filter filter)
 {
     return (struct recovery_question){
         .reference = {&flow->requests, filter, min_i64(terms->spec->warmup_ns, terms->start_ns / 2),
@@ -264,7 +208,8 @@ static struct recovery_question question_of(const struct recovery_terms *terms,
         .after = {&flow->requests, filter, terms->end_ns, terms->flows->until_ns},
         .due_ns = terms->due_ns,
         .relapse_ns = max_i64(terms->relapse_ns, VERDICT_RELAPSE_NS),
-        .ratio_millionths = terms->ratio_millionths};
+        .ratio_millionths = terms->ratio_millionths,
+        .slack_ns = VERDICT_SLOW_NS};
 }
 
 /* A new or idle node must answer as well as its group did. Latency may recover late, because the
@@ -313,7 +258,7 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
     const struct recovery_answer *answer = &finding.answer;
     struct recovery_question screening = question;
     screening.is_screening = true;
-    const bool is_varying = has_varying_load(terms->spec);
+    const bool is_varying = recovery_has_varying_load(terms->spec);
     /* The short time before the faults may show only the worst part of a slowdown that has ended.
      */
     const bool needs_end = question.is_about_latency && answer->excused_ns > terms->due_ns;
@@ -324,13 +269,13 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
              : answer->is_outright && !is_varying &&
                    recovery_is_worse(answer->outage, answer->reference,
                                      recovery_odds(VERDICT_ODDS_DEAD, terms->flows->seed)));
-    const struct flows *other = is_clear ? NULL : terms->flows->reference(terms->flows->context);
+    const struct flows *other = is_clear ? NULL : flows_reference(terms->flows);
     if (other != NULL) {
         question.reference.requests = &recovery_twin(other, flow)->requests;
         if (is_varying) {
             question.reference.from_ns = max_i64(terms->end_ns, ask(terms, screening).from_ns);
         }
-        question.reference.until_ns = other->until_ns;
+        question.reference.until_ns = terms->flows->until_ns;
         finding.answer = ask(terms, question);
         finding.is_without_fault = true;
         confirm(terms, question, &finding);
@@ -339,8 +284,8 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
         /* Failures that the run without faults lacks entirely need a longer look if they are few.
          */
         if (answer->state == RECOVERY_IN_TIME && hint.state == RECOVERY_NEVER &&
-            (terms->is_suspected || (terms->ratio_millionths == UNITS_RATIO_ONE &&
-                                     hint.reference.good == hint.reference.judged)) &&
+            terms->ratio_millionths == UNITS_RATIO_ONE &&
+            hint.reference.good == hint.reference.judged &&
             recovery_is_worse(hint.outage, hint.reference, VERDICT_ODDS_ENDED)) {
             finding.answer = hint;
             finding.answer.state = RECOVERY_UNDECIDED;
@@ -353,6 +298,7 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
 struct signs {
     bool has_failed;
     bool has_waited;
+    bool is_mostly_slow; /* a retransmission cannot explain that, so a smaller delay counts */
     bool has_kinds;
 };
 
@@ -362,6 +308,7 @@ static struct signs signs_of(const struct recovery_terms *terms, const struct re
     const int64_t until_ns = terms->flows->until_ns;
     const int64_t from_ns = terms->may_be_late ? terms->due_ns : terms->end_ns;
     struct signs signs = {0};
+    int64_t slow_lead = 0; /* the slow requests, less the others */
     for (uint32_t i = 0; i < flow->requests.count; i++) {
         const struct flow_request *request = &requests[i];
         if (request->end_ns >= min_i64(from_ns, until_ns)) {
@@ -369,10 +316,12 @@ static struct signs signs_of(const struct recovery_terms *terms, const struct re
             const int64_t waited_ns = min_i64(request->end_ns, until_ns) - request->start_ns;
             signs.has_failed |= is_open ? waited_ns > VERDICT_GRACE_NS
                                         : request->error != 0 && request->start_ns >= from_ns;
-            signs.has_waited |= waited_ns > VERDICT_SLOW_NS && request->end_ns >= terms->due_ns;
+            signs.has_waited |= waited_ns > VERDICT_SLOWER_NS && request->end_ns >= terms->due_ns;
+            slow_lead += waited_ns > VERDICT_SLOWER_NS ? 1 : -1;
             signs.has_kinds |= request->labels[FLOW_KIND] != requests[0].labels[FLOW_KIND];
         }
     }
+    signs.is_mostly_slow = slow_lead > 0;
     return signs;
 }
 
@@ -425,7 +374,7 @@ static struct recovery_finding review_load(const struct recovery_terms *terms,
     const struct signs signs = signs_of(terms, flow);
     const uint32_t kind_count =
         signs.has_kinds ? recovery_kind_count(&spec->loads[flow->caller]) : 0;
-    struct recovery_question question = question_of(terms, flow, whole);
+    struct recovery_question question = recovery_question_of(terms, flow, whole);
     if (recovery_is_accepted(terms, &finding)) {
         return finding;
     }
@@ -439,6 +388,11 @@ static struct recovery_finding review_load(const struct recovery_terms *terms,
         const struct recovery_finding latency = compare_kinds(terms, flow, question, kind_count);
         keep_worse(&finding, latency);
         finding.slow_until_ns = latency.answer.excused_ns;
+        question.slack_ns = recovery_slack_ns(spec);
+        if (finding.answer.state == RECOVERY_IN_TIME && question.slack_ns < VERDICT_SLOW_NS &&
+            signs.is_mostly_slow) {
+            keep_worse(&finding, compare(terms, flow, question));
+        }
     }
     return finding;
 }
@@ -472,17 +426,15 @@ static struct recovery_count count_usual(const struct run_spec *spec, const stru
 
 /* The run without faults can itself be lucky or unlucky, and then gets longer. */
 bool recovery_is_unlucky(const struct recovery_terms *terms, uint32_t load,
-                         struct recovery_count count, int64_t millionths, uint32_t odds)
+                         struct recovery_count count, int64_t millionths)
 {
     const struct recovery_count required = {UNITS_RATIO_ONE, millionths};
-    for (const struct flows *flows = terms->flows; flows != NULL && !recovery_is_mostly_bad(count);
-         flows = flows->longer(flows->context, VERDICT_LONGER_FACTOR * flows->until_ns)) {
-        const struct flows *other = flows->reference(flows->context);
-        if (other == NULL || other == flows) {
-            return false;
-        }
+    const struct flows *flows = terms->flows;
+    const struct flows *other =
+        terms->is_measurement || recovery_is_mostly_bad(count) ? NULL : flows_reference(flows);
+    while (other != NULL && other != flows) {
         const struct recovery_count usual = count_usual(terms->spec, other, load);
-        const uint64_t level = recovery_odds(odds, flows->seed);
+        const uint64_t level = recovery_odds(VERDICT_ODDS_DEAD, flows->seed);
         if (recovery_is_worse(count, usual, level) || recovery_is_worse(usual, required, level)) {
             return false;
         }
@@ -490,6 +442,10 @@ bool recovery_is_unlucky(const struct recovery_terms *terms, uint32_t load,
             usual.good * required.judged >= usual.judged * millionths) {
             return true;
         }
+        const int64_t until_ns = VERDICT_LONGER_FACTOR * other->until_ns;
+        other = until_ns <= terms->spec->limit_ns + VERDICT_PATIENCE_NS
+                    ? flows_branch(flows, FLOW_WITHOUT_TROUBLE, until_ns)
+                    : NULL;
     }
     return false;
 }
@@ -544,8 +500,8 @@ static bool has_successor(const struct recovery_terms *terms, const struct reque
         const bool is_alike =
             other->role == flow->role && other->caller == flow->caller && other->port == flow->port;
         for (uint32_t k = 0; is_alike && k < group->count; k++) {
-            const struct recovery_question question =
-                question_of(terms, other, (struct flow_filter){FLOW_NODE, group->first + k});
+            const struct recovery_question question = recovery_question_of(
+                terms, other, (struct flow_filter){FLOW_NODE, group->first + k});
             const struct recovery_answer answer = recovery_rule(&question);
             if (!recovery_is_healthy(answer.reference) &&
                 recovery_is_worse(answer.reference, answer.after, VERDICT_ODDS_ENDED)) {
@@ -562,8 +518,8 @@ static bool was_last_resort(const struct recovery_terms *terms, const struct req
                             sq_node node, const struct recovery_answer *answer)
 {
     const struct recovery_question own =
-        question_of(terms, flow, (struct flow_filter){FLOW_NODE, node});
-    struct recovery_question all = question_of(terms, flow, whole);
+        recovery_question_of(terms, flow, (struct flow_filter){FLOW_NODE, node});
+    struct recovery_question all = recovery_question_of(terms, flow, whole);
     all.after.from_ns = answer->from_ns;
     all.after.until_ns = answer->until_ns;
     const struct recovery_count meanwhile = recovery_rule(&all).after;
@@ -582,7 +538,7 @@ static bool is_replaced(const struct recovery_terms *terms, const struct request
         silent_ns >= max_i64(VERDICT_RECONNECT_NS, answer->until_ns - answer->from_ns);
     for (uint32_t i = 0; is_abandoned && i < group->count; i++) {
         struct recovery_question question =
-            question_of(terms, flow, (struct flow_filter){FLOW_NODE, group->first + i});
+            recovery_question_of(terms, flow, (struct flow_filter){FLOW_NODE, group->first + i});
         question.after.from_ns = answer->until_ns;
         const struct recovery_answer other = recovery_rule(&question);
         if (other.reference.judged == 0 && other.after.judged >= VERDICT_SAMPLE_MIN &&
@@ -605,8 +561,8 @@ static struct recovery_finding review_node(const struct recovery_terms *terms,
     own.due_ns = max_i64(terms->end_ns, up_ns) + VERDICT_LONG_GRACE_NS;
     own.relapse_ns = VERDICT_LONG_GRACE_NS;
     own.may_be_late = true;
-    const struct recovery_finding finding =
-        compare(&own, flow, question_of(&own, flow, (struct flow_filter){FLOW_NODE, node}));
+    const struct recovery_finding finding = compare(
+        &own, flow, recovery_question_of(&own, flow, (struct flow_filter){FLOW_NODE, node}));
     return finding.answer.state != RECOVERY_IN_TIME && !has_successor(terms, flow) &&
                    !was_last_resort(terms, flow, node, &finding.answer) &&
                    !is_replaced(terms, flow, &finding.answer)
@@ -639,7 +595,7 @@ static struct recovery_finding review_ends(const struct recovery_terms *terms,
 const struct request_flow *recovery_next_flow(const struct recovery_terms *terms, uint32_t *at)
 {
     const struct flows *own = terms->flows;
-    if (own == NULL || terms->is_measurement || is_changed(terms->spec, true)) {
+    if (own == NULL || terms->is_measurement || recovery_excuses_nodes(terms->spec)) {
         return NULL;
     }
     while (*at < own->count) {
@@ -671,8 +627,9 @@ struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
     return worst;
 }
 
-struct recovery_finding recovery_of_run(const struct recovery_terms *terms, uint32_t region)
+struct recovery_finding recovery_of_run(const struct recovery_terms *terms)
 {
+    const uint32_t region = terms->region;
     struct recovery_finding worst = {0};
     for (uint32_t i = 0; i < terms->spec->load_count; i++) {
         if (region == 0 || terms->spec->loads[i].region == region) {

@@ -7,27 +7,11 @@
 
 #include "analysis/recovery/call_rule.h"
 #include "analysis/recovery/recovery_rule.h"
-#include "analysis/run/result.h"
+#include "analysis/recovery/terms.h"
 #include "sim/base/text.h"
-#include "sim/spec/run.h"
 
 /* A metric of a run: the largest recovery_unseen_percent among its loads. */
 #define RECOVERY_METRIC_UNSEEN "recovery.unseen_percent"
-
-struct recovery_terms {
-    const struct run_spec *spec;
-    const struct flows *flows; /* NULL: none were recorded, so nothing is found */
-    int64_t start_ns;          /* of the first fault */
-    int64_t end_ns;            /* of the last one */
-    int64_t due_ns;            /* this and the next two: as in struct recovery_question */
-    int64_t relapse_ns;
-    int64_t ratio_millionths;
-    bool may_be_late;     /* only an outage that has not ended counts */
-    bool has_no_deadline; /* the caller judges the end of an outage, so none is RECOVERY_LATE */
-    bool is_measurement; /* no verdict depends on it, so only failures count, without another run */
-    bool is_check;       /* a finding fails the run, so those that `accept` lists are left out */
-    bool is_suspected;   /* total goodput is low, so any sign of an outage needs a longer look */
-};
 
 struct recovery_finding {
     struct recovery_answer answer; /* RECOVERY_IN_TIME: nothing was found */
@@ -42,8 +26,6 @@ struct recovery_finding {
     bool is_tentative;     /* it lasts, but is not yet significant at the level of its seed */
 };
 
-/* False for a monitor, and for a load spike, which is a fault itself. */
-bool recovery_judges_load(const struct run_spec *spec, uint32_t load);
 /* The number of values of FLOW_KIND. */
 uint32_t recovery_kind_count(const struct spec_load *load);
 
@@ -56,12 +38,16 @@ const struct request_flow *recovery_next_flow(const struct recovery_terms *terms
  * these, so they may recover late. */
 struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
                                           const struct request_flow *flow);
-/* The worst finding among the loads of a region (0: of all), or else among the nodes and hops. */
-struct recovery_finding recovery_of_run(const struct recovery_terms *terms, uint32_t region);
+/* The worst finding among the loads, or else among the nodes and hops. */
+struct recovery_finding recovery_of_run(const struct recovery_terms *terms);
+/* Compares these requests after the faults with those before them. */
+struct recovery_question recovery_question_of(const struct recovery_terms *terms,
+                                              const struct request_flow *flow,
+                                              struct flow_filter filter);
 /* True if chance explains the failures in `count`, which are a minority. Some requests of the load
  * (UINT32_MAX: of any) must then fail or be late without faults too, and `millionths` must not. */
 bool recovery_is_unlucky(const struct recovery_terms *terms, uint32_t load,
-                         struct recovery_count count, int64_t millionths, uint32_t odds);
+                         struct recovery_count count, int64_t millionths);
 
 /* Raises RECOVERY_METRIC_UNSEEN to the figure of this load. */
 void recovery_add_unseen(const struct recovery_terms *terms, uint32_t load,
@@ -75,13 +61,11 @@ const struct request_flow *recovery_twin(const struct flows *flows,
 /* The end of the loads, or of the run if none follows the faults. */
 int64_t recovery_loads_end_ns(const struct recovery_terms *terms);
 
-/* True if the scenario leaves the system in another state than it began in. */
-bool recovery_has_lasting_fault(const struct run_spec *spec);
 bool recovery_is_accepted(const struct recovery_terms *terms,
                           const struct recovery_finding *finding);
 /* True if a finding that no client sees counts, once it has lasted until that instant. */
 bool recovery_has_waited(const struct recovery_terms *terms, int64_t until_ns);
-/* A longer run, for something that was observed until that instant. NULL: none is possible. */
+/* A longer run, for something that was observed until that instant. NULL: there is none yet. */
 const struct flows *recovery_prolong(const struct recovery_terms *terms, int64_t until_ns);
 
 /* recovery_text.c */

@@ -21,14 +21,25 @@
 #include "squall.h"
 
 #include <float.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define MILLION INT64_C(1000000)
 
 enum grade { LEFT_OUT, GOOD, BAD };
 
+/* A span with the grade of each of its requests, because the search passes over them often. */
+struct graded {
+    struct recovery_span span;
+    uint8_t *grades;
+    uint32_t size; /* the later ones are left out */
+    struct recovery_count count;
+};
+
 struct search {
     const struct recovery_question *question;
-    struct recovery_span reference; /* from its first success */
+    struct graded reference; /* from its first success */
+    struct graded after;
     struct recovery_count required; /* the reference, times the ratio */
     int64_t slow_ns;                /* a request that has waited for longer is slow, or hangs */
     int64_t floor_millionths;       /* the share of good requests below which a stretch grows */
@@ -154,15 +165,36 @@ static void add(struct recovery_count *count, enum grade grade)
     count->good += grade == GOOD ? 1 : 0;
 }
 
+static struct graded graded_of(const struct search *search, struct recovery_span span)
+{
+    const struct flow_request *requests = span.requests->items;
+    struct graded graded = {span, .grades = malloc(span.requests->count + 1)};
+    ASSERT(graded.grades != nullptr);
+    for (uint32_t i = 0; i < span.requests->count; i++) {
+        const enum grade grade = grade_of(search, &span, &requests[i]);
+        graded.grades[i] = (uint8_t)grade;
+        graded.size = grade != LEFT_OUT ? i + 1 : graded.size;
+        add(&graded.count, grade);
+    }
+    return graded;
+}
+
+/* The first index from this one on with that grade, or else `size`. */
+static uint32_t find(const struct graded *graded, uint32_t index, enum grade grade)
+{
+    const uint8_t *found = index < graded->size
+                               ? memchr(graded->grades + index, grade, graded->size - index)
+                               : nullptr;
+    return found != nullptr ? (uint32_t)(found - graded->grades) : graded->size;
+}
+
 /* All requests from this index on. `last` is the last bad one, if there is any. */
-static struct stretch rest_of(const struct search *search, const struct recovery_span *span,
-                              uint32_t first)
+static struct stretch rest_of(const struct graded *graded, uint32_t first)
 {
     struct stretch rest = {.first = first};
-    for (uint32_t i = first; i < span->requests->count; i++) {
-        const enum grade grade = grade_of(search, span, request_at(span, i));
-        add(&rest.count, grade);
-        rest.last = grade == BAD ? i : rest.last;
+    for (uint32_t i = first; i < graded->size; i++) {
+        add(&rest.count, graded->grades[i]);
+        rest.last = graded->grades[i] == BAD ? i : rest.last;
     }
     return rest;
 }
@@ -170,23 +202,25 @@ static struct stretch rest_of(const struct search *search, const struct recovery
 static struct search search_of(const struct recovery_question *question)
 {
     const struct recovery_span *span = &question->reference;
-    struct search search = {.question = question, .reference = *span, .slow_ns = INT64_MAX};
+    struct search search = {.question = question, .slow_ns = INT64_MAX};
+    struct recovery_span reference = *span;
     int64_t successes = 0;
     int64_t slowest_ns = 0;
     __int128 sum_ns = 0;
     for (uint32_t i = 0; i < span->requests->count; i++) {
         const struct flow_request *request = request_at(span, i);
         if (grade_of(&search, span, request) == GOOD) {
-            search.reference.from_ns =
-                successes++ == 0 ? request->start_ns : search.reference.from_ns;
+            reference.from_ns = successes++ == 0 ? request->start_ns : reference.from_ns;
             slowest_ns = max_i64(slowest_ns, request->end_ns - request->start_ns);
             sum_ns += request->end_ns - request->start_ns;
         }
     }
     const int64_t mean_ns = successes > 0 ? (int64_t)(sum_ns / successes) : 0;
     search.slow_ns = question->is_about_latency
-                         ? (VERDICT_UNUSUAL_FACTOR * mean_ns) + VERDICT_SLOW_NS
+                         ? (VERDICT_UNUSUAL_FACTOR * mean_ns) + question->slack_ns
                          : max_i64(VERDICT_UNUSUAL_FACTOR * slowest_ns, VERDICT_GRACE_NS);
+    search.reference = graded_of(&search, reference);
+    search.after = graded_of(&search, question->after);
     return search;
 }
 
@@ -194,18 +228,14 @@ static struct search search_of(const struct recovery_question *question)
 
 /* Finds the stretch with the largest excess that begins at the next bad request from *index on, and
  * moves *index behind it. */
-static bool next_stretch(const struct search *search, const struct recovery_span *span,
-                         uint32_t *index, struct stretch *stretch)
+static bool next_stretch(const struct search *search, const struct graded *graded, uint32_t *index,
+                         struct stretch *stretch)
 {
-    const uint32_t end = span->requests->count;
-    uint32_t at = *index;
-    while (at < end && grade_of(search, span, request_at(span, at)) != BAD) {
-        at++;
-    }
+    uint32_t at = find(graded, *index, BAD);
     struct stretch open = {.first = at};
     *stretch = open;
-    for (; at < end && !stretch->is_made_up; at++) {
-        add(&open.count, grade_of(search, span, request_at(span, at)));
+    for (; at < graded->size && !stretch->is_made_up; at++) {
+        add(&open.count, graded->grades[at]);
         open.last = at;
         open.excess_millionths =
             (open.count.judged * search->floor_millionths) - (open.count.good * MILLION);
@@ -233,28 +263,18 @@ static int64_t usual_excess(const struct search *search)
     return excess;
 }
 
-static uint32_t first_good(const struct search *search, const struct recovery_span *span)
-{
-    uint32_t index = 0;
-    while (index < span->requests->count &&
-           grade_of(search, span, request_at(span, index)) != GOOD) {
-        index++;
-    }
-    return index;
-}
-
 /* True if the reference is another run, and has the same trouble at the same time. */
 static bool is_shared(const struct search *search, const struct stretch *stretch)
 {
     const struct recovery_span *span = &search->question->after;
-    const struct recovery_span *other = &search->reference;
+    const struct recovery_span *other = &search->reference.span;
     const int64_t from_ns = request_at(span, stretch->first)->start_ns;
     const int64_t until_ns = request_at(span, stretch->last)->start_ns;
     struct recovery_count same = {0};
-    for (uint32_t i = 0; other->until_ns > from_ns && i < other->requests->count; i++) {
+    for (uint32_t i = 0; other->until_ns > from_ns && i < search->reference.size; i++) {
         const struct flow_request *request = request_at(other, i);
         if (request->start_ns >= from_ns && request->start_ns <= until_ns) {
-            add(&same, grade_of(search, other, request));
+            add(&same, search->reference.grades[i]);
         }
     }
     return VERDICT_UNUSUAL_FACTOR * (same.judged - same.good) >=
@@ -267,11 +287,11 @@ static struct stretch last_outage(const struct search *search, struct stretch kn
 {
     const struct recovery_question *question = search->question;
     const struct recovery_span *span = &question->after;
-    const uint32_t good = first_good(search, span);
+    const uint32_t good = find(&search->after, 0, GOOD);
     const int64_t unusual = VERDICT_UNUSUAL_FACTOR * usual_excess(search);
     struct stretch stretch;
     for (uint32_t index = known.count.judged > 0 ? known.last + 1 : 0;
-         next_stretch(search, span, &index, &stretch);) {
+         next_stretch(search, &search->after, &index, &stretch);) {
         const uint32_t odds = stretch.last < good ? VERDICT_ODDS_DEAD : VERDICT_ODDS_OUTAGE;
         const int64_t length_ns =
             request_at(span, stretch.last)->start_ns - request_at(span, stretch.first)->start_ns;
@@ -280,7 +300,8 @@ static struct stretch last_outage(const struct search *search, struct stretch kn
             (stretch.first < good || length_ns >= question->relapse_ns) &&
             (question->is_screening || recovery_is_worse(stretch.count, search->required,
                                                          recovery_odds(odds, question->seed))) &&
-            (stretch.first < good || !is_shared(search, &stretch))) {
+            (stretch.first < good || (question->needs_ending && !stretch.is_made_up) ||
+             !is_shared(search, &stretch))) {
             stretch.number = known.number + 1;
             stretch.distance = stretch.first - known.last;
             stretch.origin = known.number > 0 && !recovery_is_mostly_bad(known.count)
@@ -295,11 +316,10 @@ static struct stretch last_outage(const struct search *search, struct stretch kn
 /* The usual distance between the bursts of an outage, in indexes. It takes three bursts. */
 static int64_t pause_of(const struct search *search, const struct stretch *outage)
 {
-    const struct recovery_span *span = &search->question->after;
     int64_t longest = 0;
     int64_t second = 0;
     for (uint32_t i = outage->first, good = 0, bad = i; i <= outage->last; i++) {
-        const enum grade grade = grade_of(search, span, request_at(span, i));
+        const enum grade grade = search->after.grades[i];
         const int64_t pause = grade == BAD && good > bad ? i - bad : 0;
         second = max_i64(second, min_i64(longest, pause));
         longest = max_i64(longest, pause);
@@ -320,10 +340,9 @@ static bool has_ended(const struct search *search, const struct stretch *outage)
         return false; /* outages recur, and the next one may still come */
     }
     struct recovery_count rest = {0};
-    for (uint32_t i = outage->last + 1; i < span->requests->count; i++) {
-        const struct flow_request *request = request_at(span, i);
-        if (span->until_ns - request->start_ns > min_i64(waited_ns, search->slow_ns)) {
-            add(&rest, grade_of(search, span, request));
+    for (uint32_t i = outage->last + 1; i < search->after.size; i++) {
+        if (span->until_ns - request_at(span, i)->start_ns > min_i64(waited_ns, search->slow_ns)) {
+            add(&rest, search->after.grades[i]);
         }
     }
     /* The search ends a partial outage where chance made it lighter, so the rest must prove more.
@@ -342,7 +361,12 @@ static void describe(const struct search *search, struct stretch outage,
 {
     const struct recovery_span *span = &search->question->after;
     const bool is_over = has_ended(search, &outage);
-    outage = is_over ? outage : rest_of(search, span, outage.origin);
+    const int64_t well_ns = outage.number > 1
+                                ? request_at(span, outage.first - outage.distance)->start_ns
+                                : span->from_ns;
+    answer->number = outage.number;
+    answer->lull_ns = request_at(span, outage.first)->start_ns - well_ns;
+    outage = is_over ? outage : rest_of(&search->after, outage.origin);
     const struct flow_request *last = request_at(span, outage.last);
     const bool hangs = !is_over && last->end_ns >= span->until_ns;
     answer->outage = outage.count;
@@ -351,7 +375,7 @@ static void describe(const struct search *search, struct stretch outage,
     answer->error = hangs ? SQ_E_TIMEOUT : last->error;
     answer->waited_ns = min_i64(last->end_ns, span->until_ns) - last->start_ns;
     answer->is_outright =
-        outage.first < first_good(search, span) && recovery_is_mostly_bad(outage.count);
+        outage.first < find(&search->after, 0, GOOD) && recovery_is_mostly_bad(outage.count);
     if (answer->until_ns >= search->question->due_ns) {
         answer->state = is_over ? RECOVERY_LATE : RECOVERY_NEVER;
     } else {
@@ -365,8 +389,8 @@ struct recovery_answer recovery_rule(const struct recovery_question *question)
 {
     static const int64_t losses[] = {MILLION / 2, MILLION / 8, VERDICT_MARGIN_MILLIONTHS};
     struct search search = search_of(question);
-    struct recovery_answer answer = {.reference = rest_of(&search, &search.reference, 0).count,
-                                     .after = rest_of(&search, &question->after, 0).count,
+    struct recovery_answer answer = {.reference = search.reference.count,
+                                     .after = search.after.count,
                                      .slow_ns = question->is_about_latency ? search.slow_ns : 0};
     struct stretch outage = {0};
     search.required = scaled(answer.reference, question->ratio_millionths);
@@ -383,5 +407,7 @@ struct recovery_answer recovery_rule(const struct recovery_question *question)
         answer.state = RECOVERY_UNDECIDED;
         answer.outage = answer.after;
     }
+    free(search.reference.grades);
+    free(search.after.grades);
     return answer;
 }

@@ -43,8 +43,10 @@ struct recovery_question {
     int64_t due_ns;                 /* an outage must end before this instant */
     int64_t relapse_ns;             /* a shorter outage that follows a good request is ignored */
     int64_t ratio_millionths;       /* the required share of the reference's good requests */
+    int64_t slack_ns;               /* a latency may exceed twice the usual one by this much */
     uint64_t seed;                  /* for recovery_odds */
     bool is_about_latency; /* failures are left out, and an unusually slow success is bad */
+    bool needs_ending;     /* an outage near the end counts even if the reference has it too */
     bool is_screening;     /* chance explains nothing, because a longer reference will decide */
 };
 
@@ -56,12 +58,20 @@ struct recovery_answer {
     int64_t excused_ns; /* recovery_review.h: the end of an outage that was allowed to be late */
     /* The last outage. All members are 0 if there is none. */
     struct recovery_count outage;
+    uint32_t number; /* the first outage has 1 */
+    int64_t lull_ns; /* since the outage before it, or else since the faults */
     int64_t from_ns;
     int64_t until_ns;  /* the start of its last bad request */
     uint16_t error;    /* of that request */
     int64_t waited_ns; /* likewise */
     bool is_outright;  /* it began with the faults, and most of its requests were bad */
 };
+
+/* True if there was no outage, or the last one is over. */
+static inline bool recovery_has_ended(const struct recovery_answer *answer)
+{
+    return answer->state == RECOVERY_IN_TIME || answer->state == RECOVERY_LATE;
+}
 
 struct recovery_answer recovery_rule(const struct recovery_question *question);
 /* True if `count` has a lower share of good requests than `other`, and chance gives such a

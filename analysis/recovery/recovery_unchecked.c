@@ -17,8 +17,8 @@
 #include "analysis/recovery/recovery_unchecked.h"
 
 #include "analysis/recovery/calm.h"
+#include "analysis/recovery/decide.h"
 #include "analysis/recovery/load_ending.h"
-#include "analysis/recovery/recovery_review.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/spec/judging.h"
@@ -33,17 +33,17 @@ struct review {
     int64_t success_ns;        /* the latest of any load */
     int64_t steady_success_ns; /* the same without the triggers of a recovery test */
     bool has_check;            /* of recovery */
-    bool has_diagnosis;
-    bool is_explained;  /* a load has not recovered, which explains failures behind it */
-    struct flows flows; /* the run's, up to the end of the time that the rule judges */
+    bool is_explained;         /* a load has not recovered, which explains failures behind it */
+    struct flows flows;        /* the run's, up to the end of the time that the rule judges */
     /* Of the current load: */
     const struct spec_load *load;
     const struct request_flow *flow;
     struct calm calm;
     int64_t load_success_ns;
-    int64_t ended_ns; /* as PART_OUTAGE_ENDED */
-    bool is_pausing;  /* its requests fail at the end, if only for as long as they have before */
-    bool is_allowed;  /* the scenario accepts or tolerates the harm that was found */
+    int64_t ended_ns;  /* as PART_OUTAGE_ENDED */
+    bool is_diagnosed; /* a diagnosis would continue it, so this review requests no longer run */
+    bool is_pausing;   /* its requests fail at the end, if only for as long as they have before */
+    bool is_allowed;   /* the scenario accepts or tolerates the harm that was found */
     int64_t harm_until_ns; /* its latest sign; 0: there is none */
     uint32_t observed;     /* bits 1 << enum part_outage */
 };
@@ -262,16 +262,10 @@ static bool find_terms_after(struct review *review, const struct fault_span *fau
     }
     ASSERT(faults->start_ns <= span.from_ns && span.from_ns < span.until_ns);
     review->flows = *review->run->flows;
-    review->flows.longer = span.until_ns == review->flows.until_ns ? review->flows.longer : NULL;
     review->flows.until_ns = span.until_ns;
-    *terms = (struct recovery_terms){.spec = review->run->spec,
-                                     .flows = &review->flows,
-                                     .start_ns = faults->start_ns,
-                                     .end_ns = span.from_ns,
-                                     .due_ns = span.from_ns + review->grace_ns,
-                                     .relapse_ns = review->grace_ns,
-                                     .ratio_millionths = UNITS_RATIO_ONE,
-                                     .may_be_late = true};
+    *terms =
+        recovery_terms_unasked(review->run->spec, &review->flows, faults->start_ns, span.from_ns);
+    terms->ends_with_run = !leaves_time || review->is_diagnosed;
     return true;
 }
 
@@ -279,6 +273,12 @@ static bool find_terms(struct review *review, struct recovery_terms *terms)
 {
     const struct fault_span faults = calm_excuses(&review->calm, FAULT_SPAN_ENDLESS_LASTS);
     return find_terms_after(review, &faults, terms);
+}
+
+/* The review is repeated once the requested branch has run, and notes nothing before that. */
+static bool is_waiting(const struct review *review)
+{
+    return flows_have_request(review->run->flows);
 }
 
 static bool has_faults(const struct recovery_terms *terms)
@@ -321,20 +321,16 @@ static void observe_finding(struct review *review, const struct recovery_finding
  * stop to last needs no longer run. Nor does one with a diagnosis, which makes that run itself. */
 static void review_lasting_stop(struct review *review, uint32_t index)
 {
-    const struct run_spec *spec = review->run->spec;
     struct recovery_terms terms;
     if (!has_observed(review, PART_OUTAGE_VISIBLE) || !find_terms(review, &terms) ||
         !has_faults(&terms)) {
         return;
     }
-    const bool is_diagnosed = review->has_diagnosis && load_shape_is_held(spec, index) &&
-                              terms.flows->until_ns == spec->limit_ns &&
-                              fault_span_is_followed(spec, review->result);
-    if (is_diagnosed) {
-        review->harm_until_ns = max_i64(terms.end_ns + VERDICT_WITHIN_NS, spec->limit_ns + 1);
+    if (review->is_diagnosed) {
+        review->harm_until_ns = terms.end_ns + VERDICT_WITHIN_NS;
     }
-    if (review->is_allowed || is_diagnosed ||
-        recovery_of_load(&terms, index).answer.state == RECOVERY_NEVER) {
+    if (review->is_allowed || review->is_diagnosed ||
+        (recovery_of_load(&terms, index).answer.state == RECOVERY_NEVER && !is_waiting(review))) {
         observe(review, PART_OUTAGE_LASTING, UNITS_RATIO_ONE);
     }
 }
@@ -374,13 +370,14 @@ static void review_recovery(struct review *review, uint32_t index)
     }
     const struct recovery_finding finding =
         has_faults(&terms) ? recovery_of_load(&terms, index) : (struct recovery_finding){0};
-    if (finding.answer.state != RECOVERY_IN_TIME) {
+    if (finding.answer.state != RECOVERY_IN_TIME || is_waiting(review)) {
         terms.flows = review->run->flows; /* it may have recovered after that pause */
+        terms.ends_with_run = review->is_diagnosed;
         const bool was_pause = review->flows.until_ns < terms.flows->until_ns;
-        if (was_pause && recovery_of_load(&terms, index).answer.state == RECOVERY_IN_TIME) {
-            return;
+        if ((!was_pause || recovery_of_load(&terms, index).answer.state != RECOVERY_IN_TIME) &&
+            !is_waiting(review)) {
+            observe_finding(review, &finding);
         }
-        observe_finding(review, &finding);
         return;
     }
     if (has_faults(&terms)) {
@@ -407,20 +404,20 @@ static void review_removal(struct review *review, uint32_t index)
     const bool is_total_outage = review->load_success_ns <= terms.due_ns;
     if (is_total_outage ? calm_has_enough_nodes(&review->calm, review->load)
                         : spec->check_count == 0) {
+        terms.ends_with_run = review->flows.until_ns < review->run->flows->until_ns;
         const struct recovery_finding finding = recovery_of_load(&terms, index);
-        if (finding.answer.state == RECOVERY_NEVER) {
+        if (finding.answer.state == RECOVERY_NEVER && !is_waiting(review)) {
             observe_finding(review, &finding);
         }
     }
 }
 
 /* Leaves no note, because only a diagnosis can tell whether the harm lasts. */
-static void review_suspicion(struct review *review, uint32_t index)
+static void review_suspicion(struct review *review)
 {
     const struct run_spec *spec = review->run->spec;
     const bool is_noted = (review->observed & ~(1U << PART_OUTAGE_ENDED)) != 0;
-    if (is_noted || !review->has_diagnosis || review->result->is_cut ||
-        !load_shape_is_held(spec, index)) {
+    if (is_noted || !review->is_diagnosed || review->result->is_cut || is_waiting(review)) {
         return;
     }
     const int64_t failed = load_ending_harm(&review->calm, review->flow);
@@ -442,6 +439,8 @@ static void review_load(struct review *review, uint32_t index)
     review->load_success_ns = flows_success_ns(review->flow, whole);
     review->observed = 0;
     review->is_pausing = false;
+    review->is_diagnosed = part_has_diagnosis(spec) && load_shape_is_held(spec, index) &&
+                           fault_span_is_followed(spec, review->result);
     review->ended_ns = 0;
     if (review_stops(review)) {
         review->is_explained = true;
@@ -450,7 +449,7 @@ static void review_load(struct review *review, uint32_t index)
         review_recovery(review, index);
         review_removal(review, index);
     }
-    review_suspicion(review, index);
+    review_suspicion(review);
     conclude_harm(review);
     if (review->ended_ns > 0) {
         observe(review, PART_OUTAGE_ENDED, review->ended_ns);
@@ -462,16 +461,19 @@ static void review_nodes(struct review *review)
     const struct recovery_unchecked *run = review->run;
     struct recovery_terms terms;
     review->calm = calm_of(run->spec, review->result, NULL);
+    review->is_diagnosed = false;
     if (review->is_explained || !find_terms(review, &terms) || !has_faults(&terms)) {
         return;
     }
     struct recovery_terms to_the_end = terms;
     to_the_end.flows = run->flows;
+    to_the_end.ends_with_run = false;
     const struct request_flow *flow = NULL;
     for (uint32_t at = 0; (flow = recovery_next_flow(&terms, &at)) != NULL;) {
         const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
         if (finding.answer.state == RECOVERY_IN_TIME ||
-            recovery_of_nodes(&to_the_end, flow).answer.state == RECOVERY_IN_TIME) {
+            recovery_of_nodes(&to_the_end, flow).answer.state == RECOVERY_IN_TIME ||
+            is_waiting(review)) {
             continue;
         }
         note_finding(review, &finding);
@@ -483,23 +485,17 @@ static void review_nodes(struct review *review)
     }
 }
 
-/* An episode in which all nodes have returned gets the margin of `availability.up`. */
+/* For an episode in which all nodes have returned. */
 static void review_episode(struct review *review)
 {
     const struct run_spec *spec = review->run->spec;
-    const int64_t ratio_millionths =
-        (int64_t)((spec->availability.success_min * UNITS_RATIO_ONE) >> 32);
     struct recovery_terms terms;
     review->calm = calm_of(spec, review->result, NULL);
     if (find_terms(review, &terms) && has_faults(&terms)) {
-        terms.is_check = true;
-        if (ratio_millionths < UNITS_RATIO_ONE - VERDICT_MARGIN_MILLIONTHS) {
-            terms.ratio_millionths = ratio_millionths;
-        }
-        const struct recovery_finding finding = recovery_of_run(&terms, 0);
-        review->result->lag.state = finding.answer.state;
-        if (finding.answer.state != RECOVERY_IN_TIME) {
-            recovery_describe_lag(spec, &finding, &review->result->lag);
+        const struct recovery recovery = recovery_decide(&terms);
+        review->result->lag = (struct result_lag){.state = recovery.state};
+        if (recovery.state != RECOVERY_IN_TIME) {
+            recovery_describe_lag(spec, &recovery.finding, &review->result->lag);
         }
     }
 }
@@ -509,16 +505,13 @@ void recovery_unchecked_review(const struct recovery_unchecked *run, struct run_
     ASSERT(run->observer.observe != NULL && run->note != NULL);
     ASSERT(run->flows->count == 0 || run->flows->up_since_ns != NULL);
     const struct run_spec *spec = run->spec;
-    struct review review = {run, result, VERDICT_GRACE_NS, .has_check = part_checks_recovery(spec)};
+    struct review review = {run, result, recovery_grace_ns(spec),
+                            .has_check = part_checks_recovery(spec)};
     if (spec->fleet.episodes.checks_return) {
         review_episode(&review);
     }
     if (run->flows->count == 0 || spec->fleet.is_asked) {
         return;
-    }
-    review.has_diagnosis = part_has_diagnosis(spec);
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        review.grace_ns = spec->faults[i].has_at ? review.grace_ns : VERDICT_LONG_GRACE_NS;
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
         const int64_t success_ns = flows_success_ns(flows_at(run->flows, i), whole);

@@ -23,7 +23,8 @@ struct recovery_unchecked {
 };
 
 /* `result` must have its verdict, its hops and the observations of its services. Sets its
- * `suspect_until_ns` and `has_allowed_harm`. */
+ * `suspect_until_ns` and `has_allowed_harm`. If it leaves a request in the flows, serve that and
+ * call it again. */
 void recovery_unchecked_review(const struct recovery_unchecked *run, struct run_result *result);
 
 #endif

@@ -24,12 +24,9 @@
 #include "analysis/check/write_counts.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
-#include "analysis/metastability/trigger.h"
-#include "analysis/recovery/call_notes.h"
 #include "analysis/run/fact.h"
 #include "analysis/run/fault_effects.h"
 #include "analysis/run/inconclusive.h"
-#include "analysis/run/judge_hidden.h"
 #include "analysis/run/judge_replicas.h"
 #include "analysis/run/judge_state.h"
 #include "analysis/run/regression.h"
@@ -37,7 +34,6 @@
 #include "sim/base/base.h"
 #include "sim/base/secrets.h"
 #include "sim/base/text.h"
-#include "sim/base/time.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 
@@ -417,68 +413,6 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 
 /* --------------------------------------------------------------------------------------- finish */
 
-/* If total goodput has not recovered, the rule has yet to find the load. It needs no other run. */
-static void keep_unrecovered(struct judge *judge, const struct goodput_recovery *recovery)
-{
-    struct unrecovered found = {recovery->terms, recovery->finding};
-    if (found.finding.flow == NULL && found.terms.flows != NULL &&
-        spec_has_programs(judge->run.spec)) {
-        found.terms.is_measurement = true;
-        found.finding = recovery_of_run(&found.terms, 0);
-    }
-    if (found.finding.answer.state >= RECOVERY_LATE) {
-        judge->unrecovered = found;
-    }
-}
-
-static struct goodput_recovery judge_recovery(struct judge *judge, const struct spec_check *asked,
-                                              const struct judge_end *end, struct result_check *row)
-{
-    const struct goodput_recovery_question question = goodput_recovery_asked(asked);
-    const struct goodput_recovery recovery =
-        goodput_recovery_judge(&judge->measures.run.metrics, end->flows, &question);
-    const bool has_recovered = recovery.state == GOODPUT_RECOVERY_REACHED;
-    if (recovery.state == GOODPUT_RECOVERY_NO_FAULT || recovery.is_early_by_chance) {
-        return recovery; /* it has compared nothing, so another run must */
-    }
-    struct text why;
-    text_init(&why);
-    goodput_recovery_explain(&recovery, &question, judge->run.spec, &why);
-    const bool is_excused = end->has_lost_program && !has_recovered;
-    if (is_excused) {
-        text_clear(&why);
-        text_add(&why, "squall made a program fail, or could not log in");
-    }
-    const int64_t due_ns = time_add(recovery.ends_ns, asked->within_ns);
-    const struct check_place place = {.time = due_ns < end->sim_ns ? due_ns : end->sim_ns,
-                                      .event = RESULT_EVENT_NONE,
-                                      .node = SQ_NODE_NONE};
-    const struct judge_finding finding = {asked->name, &place, text_of(&why),
-                                          signature_of_check(asked->name, "")};
-    if (is_excused || goodput_recovery_is_open(&recovery) ||
-        (!has_recovered && judge_is_prevented(judge, &finding, &why))) {
-        row->is_unknown = true;
-        judge->undecided = judge->undecided != NULL ? judge->undecided : asked->name;
-        result_copy_text(row->why, sizeof(row->why), text_of(&why));
-    } else {
-        row->comparisons = 1;
-    }
-    if (!has_recovered && !row->is_unknown) {
-        if (recovery.finding.answer.state == RECOVERY_NEVER &&
-            recovery.finding.flow->role != FLOW_LOAD) {
-            judge_hidden_eventually(judge, asked, &recovery, place, row);
-        } else {
-            const bool is_known = judge_is_accepted(judge, &finding, NULL);
-            if (!is_known && judge_first_violation(judge) == NULL) {
-                keep_unrecovered(judge, &recovery);
-            }
-            judge_add_violation(judge, &finding, is_known);
-        }
-    }
-    text_release(&why);
-    return recovery;
-}
-
 static bool has_limit(const struct judge_end *end)
 {
     return end->limit != NULL && end->limit[0] != '\0';
@@ -529,19 +463,6 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     }
 }
 
-/* Returns true if a random fault has left the check too little time. */
-static bool mark_late(const struct goodput_recovery *recovery, const struct spec_check *asked,
-                      struct run_result *result)
-{
-    const bool is_late =
-        recovery->is_late_by_chance &&
-        (recovery->state == GOODPUT_RECOVERY_SHORT || recovery->state == GOODPUT_RECOVERY_FAULTY);
-    if (is_late) {
-        inconclusive_mark(result, asked->name, GAP_LATE_FAULT);
-    }
-    return is_late;
-}
-
 /* One row for each always and eventually check, in the order of the spec. */
 static void finish_checks(struct judge *judge, const struct judge_end *end,
                           struct run_result *result)
@@ -577,21 +498,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
             continue;
         }
         if (asked->word == SPEC_EVENTUALLY) {
-            const struct goodput_recovery recovery =
-                judge_recovery(judge, asked, end, result_check_row(result, asked->name));
-            const bool has_recovered = recovery.state == GOODPUT_RECOVERY_REACHED;
-            for (uint32_t load = 0; load < spec->load_count && has_recovered; load++) {
-                recovery_add_unseen(&recovery.terms, load, result);
-            }
-            if (has_recovered) {
-                call_notes_add(&recovery.terms, result);
-            }
-            if (goodput_recovery_is_partial(&recovery)) {
-                fact_set(result, FACT_PARTIAL_RECOVERY, result_check_row(result, asked->name)->name,
-                         1);
-            }
-            is_late = is_late || recovery.is_late_by_chance;
-            late_count += mark_late(&recovery, asked, result) ? 1 : 0;
+            late_count += judge_eventually(judge, asked, end, &is_late, result) ? 1 : 0;
             continue;
         }
         const struct check *check = active_named(judge, asked->name);
@@ -647,11 +554,7 @@ static void add_implied_rows(const struct judge *judge, struct run_result *resul
 /* All but the series. */
 static void judge_rest(struct judge *judge, const struct judge_end *end, struct run_result *result)
 {
-    const struct goodput_recovery_question question = goodput_recovery_usual(judge->run.spec);
-    const struct goodput_recovery recovery =
-        goodput_recovery_judge(&judge->measures.run.metrics, end->flows, &question);
-    result->baseline_per_1000s = recovery.baseline_per_1000s;
-    result->recovery_ns = goodput_recovery_recovery_ns(&recovery);
+    judge_recovery_time(judge, end->flows, result);
     finish_checks(judge, end, result);
     count_writes(judge, result);
     add_implied_rows(judge, result);
@@ -684,26 +587,35 @@ void judge_finish(struct judge *judge, const struct judge_end *end, struct run_r
     result->is_cut = has_limit(end);
     metrics_finish(&judge->measures.run.metrics, end->sim_ns, result);
     judge->measures.run.flows = end->flows;
-    const struct unrecovered lagging =
-        judge->run.spec->metastability.is_asked
-            ? trigger_review(&judge->measures.run.metrics, end->flows, result)
-            : (struct unrecovered){0};
     if (!judge->is_series_only) {
         judge->run.faults.stalled_until_ns = end->stalled_until_ns;
         judge_rest(judge, end, result);
+        judge_trigger(judge, end->flows, result);
     }
-    if (judge_first_violation(judge) == NULL) { /* the other arms may yet fail the run */
-        judge->unrecovered = lagging;
-    }
-    run_verdict_decide(result, (struct run_verdict_causes){judge_first_violation(judge),
-                                                           has_limit(end) ? end->limit : NULL,
-                                                           judge->undecided});
+    run_verdict_add_doubt(result, has_limit(end) ? end->limit : judge->undecided);
+    run_verdict_decide(result);
     bool is_wanted = judge->keep == JUDGE_WINDOWS_ALL ||
                      (judge->keep == JUDGE_WINDOWS_FAILING && result->verdict != VERDICT_PASS);
     if (is_wanted) {
+        judge_add_series(judge, result);
+    }
+}
+
+void judge_add_series(struct judge *judge, struct run_result *result)
+{
+    if (result->windows.count == 0) {
         metrics_windows(&judge->measures.run.metrics, &result->windows);
+        if (!judge->is_series_only) {
+            gauges_export(&judge->measures.run.gauges, judge->nodes, result);
+        }
     }
-    if (is_wanted && !judge->is_series_only) {
-        gauges_export(&judge->measures.run.gauges, judge->nodes, result);
-    }
+}
+
+void judge_peek(struct judge *judge, struct run_result *result)
+{
+    struct metrics *metrics = &judge->measures.run.metrics;
+    metrics->end_ns = judge->run.spec->limit_ns;
+    metrics_windows(metrics, &result->windows);
+    vec_append_all(&result->faults, metrics->faults.items, metrics->faults.count);
+    result->fault_total = metrics->fault_total;
 }

@@ -28,7 +28,7 @@ struct replica_report;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 51
+#define JUDGE_NUMBER 52
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,
@@ -95,6 +95,16 @@ struct judge_end {
     bool has_lost_program; /* squall has caused the failure of one, so recovery is not judged */
     const struct replica_report *replicas; /* NULL: they were not examined */
 };
+/* After world_finish. If a check of recovery lacks a branch, it leaves a request in `end->flows`.
+ * Serve that and call again, until there is none. */
+void judge_request_branches(struct judge *judge, const struct judge_end *end);
+/* During a run that is at its last instant: adds its faults and windows to an empty result. */
+void judge_peek(struct judge *judge, struct run_result *result);
+/* Measures the recovery time, unless an `eventually` check does. judge_finish calls it, and may
+ * thus leave a request. Serve that and call it again. */
+void judge_recovery_time(struct judge *judge, const struct flows *flows, struct run_result *result);
+/* After judge_finish: adds the time series, unless the result has it. */
+void judge_add_series(struct judge *judge, struct run_result *result);
 /* After world_finish: runs what can be judged only at the end, and fills an initialised `result`.
  */
 void judge_finish(struct judge *judge, const struct judge_end *end, struct run_result *result);

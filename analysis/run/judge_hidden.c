@@ -133,10 +133,9 @@ bool judge_hidden(struct judge *judge, const struct judge_hidden_check *check, s
 static void explain_eventually(const struct judge_hidden_check *check,
                                const struct recovery_finding *finding, struct text *message)
 {
-    const struct goodput_recovery_question question = goodput_recovery_asked(check->context);
-    const struct goodput_recovery recovery = {.state = GOODPUT_RECOVERY_MISSED,
-                                              .finding = *finding};
-    goodput_recovery_explain(&recovery, &question, check->terms->spec, message);
+    const struct goodput_recovery recovery = {GOODPUT_RECOVERY_MISSED, .terms = *check->terms,
+                                              .answer.finding = *finding};
+    goodput_recovery_explain(&recovery, message);
 }
 
 void judge_hidden_eventually(struct judge *judge, const struct spec_check *asked,
@@ -144,7 +143,7 @@ void judge_hidden_eventually(struct judge *judge, const struct spec_check *asked
                              struct result_check *row)
 {
     const struct judge_hidden_check check = {asked->name, &recovery->terms, place,
-                                             .explain = explain_eventually, .context = asked};
+                                             .explain = explain_eventually};
     struct text why;
     text_init(&why);
     if (!judge_hidden(judge, &check, &why) && why.length > 0) {

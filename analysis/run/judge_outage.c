@@ -149,6 +149,36 @@ static bool needs_hidden_check(const struct judge *judge)
     return true;
 }
 
+void judge_outage_request(struct judge *judge, const struct judge_end *end)
+{
+    struct outage_times times;
+    if (!outage_view_times(&judge->measures, end->sim_ns, &times)) {
+        return;
+    }
+    bool has_recovered = !end->has_lost_program && needs_hidden_check(judge);
+    for (uint32_t i = 0; i < judge->run.spec->load_count; i++) {
+        struct load_outage outage;
+        has_recovered &= !outage_view_load(&judge->measures, i, &times, &outage) ||
+                         outage.recovery == RECOVERY_IN_TIME;
+    }
+    if (has_recovered) {
+        const struct recovery_terms terms = outage_view_terms(&judge->measures.run, &times);
+        (void)recovery_decide(&terms);
+    }
+}
+
+/* The run's recovery time is that of its slowest load in the test's table. */
+static void take_recovery_time(const struct load_outage *outage, struct run_result *result)
+{
+    const int64_t own_ns = outage->recovery_ns >= 0             ? outage->recovery_ns
+                           : outage->recovery == RECOVERY_NEVER ? RESULT_RECOVERY_NEVER
+                                                                : RESULT_RECOVERY_UNKNOWN;
+    const bool are_known = own_ns >= 0 && result->recovery_ns >= 0;
+    const bool are_missing = own_ns < 0 && result->recovery_ns < 0;
+    result->recovery_ns = are_known || are_missing ? max_i64(result->recovery_ns, own_ns)
+                                                   : min_i64(result->recovery_ns, own_ns);
+}
+
 bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_result *result)
 {
     struct result_check *row = result_check_row(result, SPEC_OUTAGE_CHECK);
@@ -162,12 +192,14 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
     bool is_violated = false;
     struct text why;
     text_init(&why);
+    result->recovery_ns = spec->load_count > 0 ? 0 : result->recovery_ns;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         struct verdict_on_load load = {.name = spec->loads[i].name, .times = &times};
         if (!outage_view_load(&judge->measures, i, &times, &load.outage)) {
             continue;
         }
         load.finding = recovery_of_load(&terms, i);
+        take_recovery_time(&load.outage, result);
         const enum recovery_state recovery = load.outage.recovery;
         is_hurried = is_hurried && recovery <= RECOVERY_UNDECIDED;
         if (recovery == RECOVERY_IN_TIME) {

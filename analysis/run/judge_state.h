@@ -80,6 +80,14 @@ bool judge_is_prevented(const struct judge *judge, const struct judge_finding *f
                         struct text *why);
 /* Records a violation, unless the list is full. */
 void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known);
+/* judge_recovery.c. The first decides an `eventually` check, and returns true if it is undecided
+ * only because a random fault ended too late. It sets `*is_late` after any such fault. */
+bool judge_eventually(struct judge *judge, const struct spec_check *asked,
+                      const struct judge_end *end, bool *is_late, struct run_result *result);
+/* Notes what the run of a recovery test shows by itself. Its arms give the verdict. */
+void judge_trigger(struct judge *judge, const struct flows *flows, struct run_result *result);
+/* The part of judge_request_branches for an outage test. */
+void judge_outage_request(struct judge *judge, const struct judge_end *end);
 /* judge_outage.c: decides the check of an outage test. Returns true if it is undecided only because
  * a random fault ended too late. */
 bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_result *result);

@@ -34,6 +34,7 @@ void result_init(struct run_result *result)
 #undef VECTOR
     vec_init(&result->inputs, 1, RESULT_INPUT_BYTES_MAX);
     vec_init(&result->recording, 1, CPU_RECORDING_BYTES_MAX);
+    vec_init(&result->flows, 1, UINT32_MAX);
     result_clear(result);
 }
 
@@ -45,6 +46,7 @@ void result_release(struct run_result *result)
 #undef VECTOR
     vec_release(&result->inputs);
     vec_release(&result->recording);
+    vec_release(&result->flows);
 }
 
 void result_clear(struct run_result *result)
@@ -58,6 +60,7 @@ void result_clear(struct run_result *result)
 #undef VECTOR
     vec_clear(&result->inputs);
     vec_clear(&result->recording);
+    vec_clear(&result->flows);
     histogram_clear(&result->latency);
     histogram_clear(&result->visibility);
 }
@@ -283,23 +286,16 @@ void result_copy_text(char *field, size_t size, const char *text)
     memset(field + length, 0, size - length);
 }
 
-/* Each item begins with its arm. */
-static void remove_items(struct vec *items, enum run_arm arm)
+void result_remove_work(struct run_result *result, enum run_arm arm)
 {
+    struct result_work *rows = result->work.items;
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < items->count; i++) {
-        if (*(const enum run_arm *)vec_at(items, i) != arm) {
-            memmove(vec_at(items, kept++), vec_at(items, i), items->item_size);
+    for (uint32_t i = 0; i < result->work.count; i++) {
+        if (rows[i].arm != arm) {
+            rows[kept++] = rows[i];
         }
     }
-    items->count = kept;
-}
-
-void result_remove_arm(struct run_result *result, enum run_arm arm)
-{
-    remove_items(&result->arms, arm);
-    remove_items(&result->arm_windows, arm);
-    remove_items(&result->work, arm);
+    result->work.count = kept;
 }
 
 enum arm_outcome result_arm_outcome(const struct run_result *result, enum run_arm arm)

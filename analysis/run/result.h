@@ -183,7 +183,6 @@ struct result_arm {
     /* The rest is not stored. */
     int64_t limit_ns;
     int64_t well_ns; /* probe, and a slow control: since when the clients have been served */
-    bool has_lull;   /* doubled: none of the requests failed in the second half of the watch */
     bool is_shed;    /* probe: the mitigation has shed load */
 };
 
@@ -388,8 +387,6 @@ enum result_hidden {
 /* What the rule for recovery found in an arm of a recovery test. It is not stored. */
 struct result_lag {
     uint32_t state;   /* enum recovery_state, without a deadline */
-    int64_t until_ns; /* the end of an outage that began with the trigger */
-    int64_t last_ns;  /* the last failed request of what did not recover; 0: none, as for calls */
     char name[RESULT_TARGET_SIZE]; /* of what did not recover; "": all requests */
     char text[RESULT_MESSAGE_SIZE];
     enum result_hidden hidden;
@@ -400,6 +397,7 @@ struct run_result {
     enum verdict verdict;
     /* "" on pass; else the first check that failed, "event-limit", "crash:SIGSEGV" */
     char reason[RESULT_NAME_SIZE];
+    char doubt[RESULT_NAME_SIZE]; /* the limit or check that is the reason unless the run fails */
     uint64_t digest;
     uint64_t events;
     int64_t sim_ns;
@@ -461,6 +459,7 @@ struct run_result {
     /* Bytes: the recording of measured CPU time (sim/base/cpu_recording.h), also for the arms and
      * episodes. It is empty without `system.cpuTime: measured`. */
     struct vec recording;
+    struct vec flows;            /* bytes of flows_encode; empty once the recovery is decided */
     struct histogram latency;    /* of OK operations that count, ns */
     struct histogram visibility; /* by how much reads came too early, ns (visibility.h) */
 };
@@ -513,8 +512,7 @@ bool result_next_input(const struct run_result *result, uint32_t *at, struct res
 const char *note_kind_name(uint32_t kind);
 /* Adds a note, or adds its count to the one with the same kind, node and subject. */
 void result_add_note(struct run_result *result, const struct result_note *note);
-/* Removes the arm, if it was run, with its windows and its work. */
-void result_remove_arm(struct run_result *result, enum run_arm arm);
+void result_remove_work(struct run_result *result, enum run_arm arm);
 /* Marks the rows of the checks that `violations` are of; one that has none yet, such as a model's
  * own invariant, gets one. */
 void result_mark_violated(struct run_result *result);

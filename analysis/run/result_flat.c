@@ -3,7 +3,7 @@
  * The flat form of a run_result, for pipes between a campaign and its workers:
  *
  *     u32 magic, u32 version, u64 size of the whole message in bytes
- *     the scalar fields, each vector of result.def, the inputs and the recording
+ *     the scalar fields, each vector of result.def, the inputs, the recording and the flows
  *     u64 XXH3 of all preceding bytes
  *
  * A number takes 8 bytes, little-endian. A text is its length and its bytes. A vector is its count
@@ -63,7 +63,7 @@ static const struct field scalar_fields[] = {
     FIELD(up_ns), FIELD(measured_ns), FIELD(gaps_ns), FIELD(is_cut), FIELD(fault_total),
     BELOW(metastability, METASTABILITY_COUNT), FIELD(is_metastable), FIELD(baseline_per_1000s),
     FIELD(recovery_ns), FIELD(cpu_ns), FIELD(programs_cpu_ns), FIELD(boot_cpu_ns),
-    FIELD(lag.state), FIELD(lag.until_ns), FIELD(lag.last_ns), FIELD(lag.name), FIELD(lag.text),
+    FIELD(lag.state), FIELD(doubt), FIELD(lag.name), FIELD(lag.text),
     FIELD(is_suspect), FIELD(has_allowed_harm), FIELD(suspect_until_ns),
     FIELD(lag.hidden), FIELD(latency), FIELD(visibility), {0}};
 #undef RECORD
@@ -318,6 +318,7 @@ static void put_result(struct vec *out, const struct run_result *result)
     }
     put_byte_vector(out, &result->inputs);
     put_byte_vector(out, &result->recording);
+    put_byte_vector(out, &result->flows);
 }
 
 void result_encode(const struct run_result *result, struct vec *out)
@@ -471,6 +472,7 @@ static void get_result(struct reader *reader, struct run_result *result)
     }
     get_byte_vector(reader, &result->inputs);
     get_byte_vector(reader, &result->recording);
+    get_byte_vector(reader, &result->flows);
 }
 
 size_t result_encoded_size(const void *header)

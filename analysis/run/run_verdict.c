@@ -8,38 +8,40 @@
 
 #include <string.h>
 
-void run_verdict_worsen(struct run_result *result, enum verdict verdict, const char *reason)
+void run_verdict_add_doubt(struct run_result *result, const char *reason)
 {
-    if (result->verdict == VERDICT_PASS ||
-        (result->verdict == VERDICT_UNKNOWN && verdict == VERDICT_FAIL)) {
-        result->verdict = verdict;
-        result_copy_text(result->reason, sizeof(result->reason), reason);
+    if (result->doubt[0] == '\0') {
+        result_copy_text(result->doubt, sizeof(result->doubt), reason);
     }
 }
 
-void run_verdict_decide(struct run_result *result, struct run_verdict_causes causes)
+void run_verdict_decide(struct run_result *result)
 {
-    result->verdict = VERDICT_PASS;
-    result_copy_text(result->reason, sizeof(result->reason), "");
-    if (causes.failure != NULL) {
-        run_verdict_worsen(result, VERDICT_FAIL, causes.failure->check);
-    } else if (causes.limit != NULL) {
-        run_verdict_worsen(result, VERDICT_UNKNOWN, causes.limit);
-    }
+    const struct result_violation *failure = result_first_violation(result);
+    bool lacks_evidence = false;
     for (uint32_t i = 0; i < result->checks.count; i++) {
-        const struct result_check *row = vec_at(&result->checks, i);
-        if (row->is_unknown) {
-            run_verdict_worsen(result, VERDICT_UNKNOWN,
-                               causes.undecided != NULL ? causes.undecided : EVIDENCE_REASON);
-        }
+        lacks_evidence |= ((const struct result_check *)vec_at(&result->checks, i))->is_unknown;
     }
+    if (result->verdict == VERDICT_ERROR) {
+        return;
+    }
+    const char *reason = failure != nullptr         ? failure->check
+                         : result->doubt[0] != '\0' ? result->doubt
+                         : lacks_evidence           ? EVIDENCE_REASON
+                                                    : "";
+    result->verdict = failure != nullptr  ? VERDICT_FAIL
+                      : reason[0] != '\0' ? VERDICT_UNKNOWN
+                                          : VERDICT_PASS;
+    result_copy_text(result->reason, sizeof(result->reason), reason);
 }
 
 void run_verdict_void(struct run_result *result, uint64_t seed, const char *reason)
 {
-    result_set_error(result, seed, reason);
-    result->verdict = VERDICT_UNKNOWN;
+    result_clear(result);
+    result->seed = seed;
     result->is_cut = true;
+    run_verdict_add_doubt(result, reason);
+    run_verdict_decide(result);
 }
 
 void run_verdict_withdraw(struct run_result *result, const char *check, const char *why)
@@ -64,8 +66,10 @@ void run_verdict_doubt(struct run_result *result, struct result_check *row, cons
     result_copy_text(row->why, sizeof(row->why), why);
     fact_set(result, FACT_MISSING_EVIDENCE, row->name, 0);
     inconclusive_mark(result, row->name, GAP_OTHER);
-    run_verdict_decide(result,
-                       (struct run_verdict_causes){.failure = result_first_violation(result)});
+    if (!result->is_cut) {
+        result->doubt[0] = '\0'; /* this explains the other undecided checks too */
+    }
+    run_verdict_decide(result);
 }
 
 static void swap(struct vec *left, struct vec *right)
@@ -82,5 +86,6 @@ void run_verdict_adopt(struct run_result *result, struct run_result *repetition)
     swap(&result->metrics, &repetition->metrics);
     swap(&result->notes, &repetition->notes);
     result_mark_violated(result);
-    run_verdict_decide(result, (struct run_verdict_causes){0});
+    result->doubt[0] = '\0';
+    run_verdict_decide(result);
 }

@@ -1,22 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The verdict of one run. A failure outranks a doubt, and the first of each gives the reason. */
+ * The verdict of one run. Checks, controls and limits only add findings to its result: violations,
+ * undecided checks and a doubt. run_verdict_decide alone turns them into the verdict. A failure
+ * outranks a doubt, and the first of each gives the reason. */
 #ifndef SQUALL_ANALYSIS_RUN_VERDICT_H
 #define SQUALL_ANALYSIS_RUN_VERDICT_H
 
 #include "analysis/run/result.h"
 
-/* Each member may be NULL. */
-struct run_verdict_causes {
-    const struct result_violation *failure;
-    const char *limit;     /* that cut the run short */
-    const char *undecided; /* the first unknown check that had its evidence */
-};
-
-/* Replaces the verdict with that of these causes and of the rows of the checks. */
-void run_verdict_decide(struct run_result *result, struct run_verdict_causes causes);
-/* Adds a cause of VERDICT_FAIL or VERDICT_UNKNOWN. An error stays. */
-void run_verdict_worsen(struct run_result *result, enum verdict verdict, const char *reason);
+/* Sets the verdict from the findings so far, so it may follow each stage. An error stays. */
+void run_verdict_decide(struct run_result *result);
+/* Adds the name of a limit or check that leaves the run undecided. NULL adds nothing. */
+void run_verdict_add_doubt(struct run_result *result, const char *reason);
 /* Empties the result of a run that says nothing about the system, and makes it VERDICT_UNKNOWN. */
 void run_verdict_void(struct run_result *result, uint64_t seed, const char *reason);
 /* Turns the violations of a check into a lack of evidence, and decides the verdict again. */

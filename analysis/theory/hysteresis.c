@@ -13,7 +13,7 @@
 #include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "analysis/metastability/window_sum.h"
+#include "analysis/run/window_sum.h"
 
 #include <math.h>
 

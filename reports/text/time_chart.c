@@ -7,7 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
-#include "analysis/metastability/window_sum.h"
+#include "analysis/run/window_sum.h"
 
 #define ROWS      3
 #define LEVELS    8 /* levels per character */

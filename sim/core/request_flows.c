@@ -59,7 +59,7 @@ void flows_begin(struct flows *flows, const struct run_spec *spec)
         .items = flows->items, .backlog = flows->backlog, .is_wanted = flows->is_wanted};
     vec_clear(&flows->backlog);
     if (flows->is_wanted || spec->regression.is_observed || part_has_user_code(spec) ||
-        (may_be_disturbed && !spec->fleet.is_asked)) {
+        part_checks_recovery(spec) || (may_be_disturbed && !spec->fleet.is_asked)) {
         add_loads(flows, spec, FLOW_LOAD);
     }
     if (part_has_user_code(spec)) {
@@ -86,6 +86,9 @@ static const uint8_t *take_items(struct vec *items, const struct vec *stored, co
 void flows_encode(const struct flows *flows, struct vec *bytes)
 {
     vec_append_all(bytes, flows, sizeof(*flows));
+    if (flows->node_count > 0) {
+        vec_append_all(bytes, flows->up_since_ns, flows->node_count * sizeof(int64_t));
+    }
     put_items(bytes, &flows->backlog);
     for (uint32_t i = 0; i < flows->count; i++) {
         const struct request_flow *flow = flows_at(flows, i);
@@ -101,7 +104,12 @@ void flows_decode(struct flows *flows, const uint8_t *bytes)
     struct flows stored;
     memcpy(&stored, bytes, sizeof(stored));
     flows->until_ns = stored.until_ns;
-    bytes = take_items(&flows->backlog, &stored.backlog, bytes + sizeof(stored));
+    flows->seed = stored.seed;
+    flows->count = 0;
+    flows->up_since_ns = (const int64_t *)(const void *)(bytes + sizeof(stored));
+    bytes += sizeof(stored) + (stored.node_count * sizeof(int64_t));
+    vec_clear(&flows->backlog);
+    bytes = take_items(&flows->backlog, &stored.backlog, bytes);
     for (uint32_t i = 0; i < stored.count; i++) {
         struct request_flow ends;
         memcpy(&ends, bytes, sizeof(ends));

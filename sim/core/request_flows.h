@@ -15,7 +15,7 @@ void flows_release(struct flows *flows);
 void flows_begin(struct flows *flows, const struct run_spec *spec);
 /* Adds an empty flow with the same ends, and returns its index. */
 uint32_t flows_add(struct flows *flows, const struct request_flow *ends);
-/* Appends the recorded part to `bytes`, and reads that into empty flows. */
+/* Appends the recorded part to `bytes`, and reads that. `up_since_ns` points into the bytes. */
 void flows_encode(const struct flows *flows, struct vec *bytes);
 void flows_decode(struct flows *flows, const uint8_t *bytes);
 /* True if `later` ends later, and has the same requests and calls until then. */

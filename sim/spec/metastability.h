@@ -23,9 +23,7 @@ struct spec_metastability {
     /* This is an arm of a diagnosis (sim/worker/run/diagnosis.h). It must repeat its run's events,
      * starts no fault after `watch_ns`, and ends at its time limit. */
     bool is_implied;
-    int64_t doubled_ns; /* the length of an extended doubled arm; 0: twice the time limit */
-    int64_t control_ns; /* the same for the control arm */
-    int64_t watch_ns;   /* the scenario's time limit, after which the arms measure replica lag */
+    int64_t watch_ns; /* the scenario's time limit, after which the arms measure replica lag */
     enum spec_probe probe;
     uint64_t shed_to;         /* SHED: fraction of operations that are still started, out of 2^32 */
     int64_t probe_ns;         /* how long the probe lasts */

@@ -50,6 +50,18 @@ struct request_flow {
     struct vec kinds;    /* struct call_kind, each after its parent */
 };
 
+/* The other runs of a seed, with which the rule for recovery compares it. */
+enum flow_branch { FLOW_AS_WRITTEN, FLOW_WITHOUT_TROUBLE, FLOW_BRANCH_COUNT };
+
+/* The analysis starts no simulation. It leaves a request here, and is asked again once that branch
+ * has been continued. Until then, its answer is provisional. */
+struct flow_branches {
+    const struct flows *longest[FLOW_BRANCH_COUNT]; /* NULL: none has run */
+    bool is_final[FLOW_BRANCH_COUNT];               /* it cannot be continued */
+    enum flow_branch wanted;
+    int64_t wanted_ns; /* its end; 0: there is no request */
+};
+
 struct flows {
     struct vec items; /* struct request_flow. The first are FLOW_LOAD, in the order of the spec. */
     uint32_t count;   /* further items only keep their memory */
@@ -59,13 +71,37 @@ struct flows {
     uint64_t seed;
     int64_t until_ns;           /* the time limit, after which squall heals all faults */
     const int64_t *up_since_ns; /* by node; FLOW_NEVER: it was not running at the time limit */
-    /* Returns the flows of the same seed without faults, which the first call simulates. NULL: that
-     * run could not be completed. */
-    const struct flows *(*reference)(void *context);
-    /* Likewise for the same run, which the first call continues until that instant. */
-    const struct flows *(*longer)(void *context, int64_t until_ns);
-    void *context;
+    uint32_t node_count;
+    struct flow_branches *branches; /* NULL: there are none */
 };
+
+static inline bool flows_have_request(const struct flows *flows)
+{
+    return flows->branches != NULL && flows->branches->wanted_ns > 0;
+}
+
+/* The branch, if it lasts until that instant. Otherwise NULL, and it is requested. Only the first
+ * request counts, because later ones may follow from its lack. */
+static inline const struct flows *flows_branch(const struct flows *flows, enum flow_branch branch,
+                                               int64_t until_ns)
+{
+    struct flow_branches *branches = flows != NULL ? flows->branches : NULL;
+    const struct flows *longest = branches != NULL ? branches->longest[branch] : NULL;
+    if (longest != NULL && longest->until_ns >= until_ns) {
+        return longest;
+    }
+    if (branches != NULL && !branches->is_final[branch] && branches->wanted_ns == 0) {
+        branches->wanted = branch;
+        branches->wanted_ns = until_ns;
+    }
+    return NULL;
+}
+
+/* The same seed without the trouble, watched for at least as long. */
+static inline const struct flows *flows_reference(const struct flows *flows)
+{
+    return flows != NULL ? flows_branch(flows, FLOW_WITHOUT_TROUBLE, flows->until_ns) : NULL;
+}
 
 static inline bool flow_matches(struct flow_filter filter, const struct flow_request *request)
 {

@@ -38,6 +38,12 @@
 #define VERDICT_CHANGE_ONE_IN 4
 /* Added to an unusual latency. It covers one retransmission of TCP. */
 #define VERDICT_SLOW_NS (250 * NS_PER_MS)
+/* The same if most requests are slow. It covers a heartbeat for which each of them waits. */
+#define VERDICT_SLOWER_NS (150 * NS_PER_MS)
+/* Unless the scenario sets a tolerance, goodput has returned at this share of its usual level. */
+#define VERDICT_GOODPUT_MILLIONTHS 950000
+/* Recovery times are multiples of this. */
+#define VERDICT_TIME_STEP_NS (10 * NS_PER_MS)
 /* A hop has stopped after this multiple of its longest pause. Random traffic with N messages pauses
  * for that long with a probability of about 6 / N^3. */
 #define VERDICT_SILENCE_FACTOR 3

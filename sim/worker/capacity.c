@@ -182,7 +182,8 @@ static void search(void *context, uint32_t load, struct run_result *result)
         best = goodput > best ? goodput : best;
     }
     if (flat == 0) {
-        run_verdict_worsen(result, VERDICT_UNKNOWN, "unbounded");
+        run_verdict_add_doubt(result, "unbounded");
+        run_verdict_decide(result);
     } else if (best > 0) {
         /* If a full queue rejects most users, their requests can use up the trial's events. */
         for (uint32_t users = plateau_users; users > 0 && result->ok == 0 && !result->is_cut;

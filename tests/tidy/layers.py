@@ -69,7 +69,8 @@ LAYERS = {
     'models/example/highest.c': ['models/merging/merge/merge.h', 'models/models.h'],  # built with merging/branch
     'analysis/run/result.': ['sim/base/', 'sim/spec/', 'analysis/run/result.', 'sim/include/'],
     'analysis/statistics/statistics.': ['sim/base/', 'analysis/statistics/statistics.h'],
-    'analysis/recovery/': ['sim/base/', 'sim/spec/', 'analysis/recovery/', 'analysis/run/result.h', 'sim/include/'],
+    'analysis/recovery/': ['sim/base/', 'sim/spec/', 'analysis/recovery/', 'analysis/run/result.h',
+                           'analysis/run/window_sum.h', 'sim/include/'],
     'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/recovery/', 'analysis/run/result.h',
                           'analysis/statistics/statistics.h', 'sim/include/'],
     'analysis/history/': ['sim/base/', 'sim/spec/', 'analysis/history/', 'sim/include/'],

@@ -9,6 +9,7 @@
 #include "analysis/run/judge.h"
 #include "analysis/measure/threshold.h"
 #include "sim/base/units.h"
+#include "sim/core/request_flows.h"
 #include "sim/spec/judging.h"
 #include "tests/unit/harness.h"
 
@@ -198,11 +199,38 @@ static inline void fixture_fault(struct fixture *f, uint32_t id, int64_t start, 
     f->observer->on_fault(f->observer->context, &fault);
 }
 
+/* The requests of each load, as the engine records them. */
+static inline void fixture_record(const struct fixture *f, struct flows *flows)
+{
+    static const int64_t up_since_ns[NODE_SET_MAX];
+    flows_init(flows);
+    flows->until_ns = min_i64(f->now, f->spec.limit_ns);
+    flows->up_since_ns = up_since_ns;
+    for (uint32_t i = 0; i < f->spec.load_count; i++) {
+        flows_add(flows, &(struct request_flow){.role = FLOW_LOAD, .caller = i});
+    }
+    for (uint64_t i = 0; i < f->operation_count; i++) {
+        const struct sq_operation *operation = &f->operations[i];
+        if (operation->load < f->spec.load_count) {
+            vec_append(&flows_at(flows, operation->load)->requests,
+                       &(struct flow_request){operation->invoked, operation->completed,
+                                              .error = operation->status});
+        }
+    }
+}
+
 static inline enum verdict fixture_finish(struct fixture *f)
 {
-    struct judge_end end = {
-        .digest = 7, .events = f->event, .sim_ns = f->now, .cpu_ns = 1, .disks = f->disks};
+    struct flows flows;
+    fixture_record(f, &flows);
+    struct judge_end end = {.digest = 7,
+                            .events = f->event,
+                            .sim_ns = f->now,
+                            .cpu_ns = 1,
+                            .disks = f->disks,
+                            .flows = &flows};
     judge_finish(f->judge, &end, &f->result);
+    flows_release(&flows);
     return f->result.verdict;
 }
 

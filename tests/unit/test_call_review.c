@@ -48,14 +48,8 @@ struct story {
     bool has_known_bug;
 };
 
-/* A run, or a longer one, with its reference. */
-struct pair {
-    struct flows own;
-    struct flows usual;
-};
-
 static struct story story;
-static struct pair pairs[5];
+static struct flows runs[10]; /* the run, and then its branches */
 static uint32_t reference_count;
 static int64_t watched_s;
 static struct call_review review;
@@ -105,25 +99,25 @@ static void record(struct flows *flows, int64_t until_ns, bool has_faults)
     }
 }
 
-static const struct flows *reference(void *context)
+/* Records the requested branch. False: there is no request. */
+static bool serve(struct flow_branches *branches)
 {
-    struct pair *pair = context;
-    if (pair->usual.count == 0) {
-        record(&pair->usual, pair->own.until_ns, false);
-        reference_count++;
+    const bool is_own = branches->wanted == FLOW_AS_WRITTEN;
+    const int64_t until_ns = branches->wanted_ns;
+    struct flows *flows = runs;
+    branches->wanted_ns = 0;
+    if (until_ns == 0) {
+        return false;
     }
-    return &pair->usual;
-}
-
-static const struct flows *longer(void *context, int64_t until_ns)
-{
-    struct pair *next = (struct pair *)context + 1;
-    ASSERT(next < pairs + ARRAY_COUNT(pairs));
-    if (next->own.count == 0) {
-        record(&next->own, until_ns, true);
-        watched_s = until_ns / NS_PER_S;
+    while (flows->count > 0) {
+        flows++;
+        ASSERT(flows < runs + ARRAY_COUNT(runs));
     }
-    return &next->own;
+    record(flows, until_ns, is_own);
+    branches->longest[branches->wanted] = flows;
+    reference_count += is_own ? 0 : 1;
+    watched_s = is_own ? until_ns / NS_PER_S : watched_s;
+    return true;
 }
 
 static void list_lost_kinds(const struct recovery_terms *terms)
@@ -161,30 +155,31 @@ static enum recovery_state state_of(struct story told)
                                   .check_count = told.has_limit,
                                   .known_count = told.has_known_bug,
                                   .limit_ns = told.until_s * NS_PER_S};
-    const struct recovery_terms terms = {&spec, &pairs[0].own, START_S * NS_PER_S, 30 * NS_PER_S,
+    const struct recovery_terms terms = {&spec, runs, START_S * NS_PER_S, 30 * NS_PER_S,
                                          .ratio_millionths = UNITS_RATIO_ONE};
     story = told;
     reference_count = 0;
     watched_s = told.until_s;
-    for (struct pair *pair = pairs; pair < pairs + ARRAY_COUNT(pairs); pair++) {
-        flows_init(&pair->own);
-        flows_init(&pair->usual);
-        pair->own.seed = told.seed;
-        pair->own.up_since_ns = up_since_ns;
-        pair->own.reference = reference;
-        pair->own.longer = told.is_final ? NULL : longer;
-        pair->own.context = pair;
+    struct flow_branches branches = {.is_final[FLOW_AS_WRITTEN] = told.is_final};
+    for (struct flows *flows = runs; flows < runs + ARRAY_COUNT(runs); flows++) {
+        flows_init(flows);
+        flows->seed = told.seed;
+        flows->up_since_ns = up_since_ns;
+        flows->branches = &branches;
     }
-    record(&pairs[0].own, spec.limit_ns, true);
+    record(runs, spec.limit_ns, true);
     has_resumed = call_review_has_resumed(&terms, flows_at(terms.flows, 1));
-    review = call_review_of(&terms, flows_at(terms.flows, 1));
+    do {
+        review = call_review_of(&terms, flows_at(terms.flows, 1));
+    } while (serve(&branches));
     list_lost_kinds(&terms);
     const struct call_kind *named =
         review.finding.kind != NULL ? review.finding.kind : review.rare[0];
     (void)snprintf(kind, sizeof(kind), "%s", named != NULL ? named->name : "");
-    for (struct pair *pair = pairs; pair < pairs + ARRAY_COUNT(pairs); pair++) {
-        flows_release(&pair->own);
-        flows_release(&pair->usual);
+    CHECK_EQUAL(branches.wanted_ns, 0); /* the review has requested all that the list needs */
+    for (struct flows *flows = runs; flows < runs + ARRAY_COUNT(runs); flows++) {
+        flows_release(flows);
+        flows->branches = nullptr;
     }
     return review.finding.answer.state;
 }

@@ -5,7 +5,8 @@
 #include "sim/worker/fork_run.h"
 
 #include "sim/base/units.h"
-#include "sim/worker/run/arms.h"
+#include "sim/worker/run/branches.h"
+#include "sim/worker/run/seed_run.h"
 #include "sim/worker/pool.h"
 #include "tests/unit/planned.h"
 
@@ -51,13 +52,13 @@ TEST(fork_run, goes_on_from_where_it_stands)
 
 /* ----------------------------------------------------------------------------------------- arms */
 
-/* A server of 100/s at 60/s, whose clients try twice: a second without it comes back, three do
+/* A server of 200/s at 140/s, whose clients try twice: a second without it comes back, three do
  * not. */
 static const char text[] =
     "squall: 2\nname: storm\ntime: {warmup: 5s, limit: 40s, window: 500ms}\n"
-    "system:\n  model: server\n  nodes: 1\n  options: {serviceTime: 10ms}\n"
+    "system:\n  model: server\n  nodes: 1\n  options: {serviceTime: 5ms}\n"
     "  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}\n"
-    "load: {web: {rate: 70/s}}\n"
+    "load: {web: {rate: 140/s}}\n"
     "client: {deadline: none, timeout: 500ms, retry: {maxAttempts: 3, backoff: none}}\n"
     "faults: [{name: it, kind: NodeChaos, action: pause, mode: all, at: 10s, duration: 3s}]\n"
     "metastability: {trigger: it, within: 15s, for: 3s, probe: {kind: shed, to: 10%, for: 40s}}\n"
@@ -72,14 +73,11 @@ static bool next_cell(void *context, struct order *order)
     return (*next)++ < CELLS;
 }
 
-/* Each arm from its beginning, in this process. */
-static void run_alone(void *context, enum run_arm, const struct run_spec *spec,
-                      struct run_result *result)
+/* The run and each arm from its beginning, in this process. */
+static void run_alone(struct runner *runner, const struct cell *cell, struct run_result *result)
 {
-    struct runner *runner = context;
-    runner_begin(&(struct seed_request){runner, NULL, spec, 3, NULL});
-    world_run(runner->world, INT64_MAX, UINT64_MAX);
-    runner_finish(runner, 0, result);
+    const struct seed_request request = runner_request(runner, cell, 3);
+    seed_run(&request, (struct seed_options){.extent = SEED_FINAL}, result);
 }
 
 static struct planned planned;
@@ -87,16 +85,12 @@ static uint32_t arms_seen;
 
 static void compare(void *, const struct delivery *delivery)
 {
-    const struct run_spec *spec = &planned.plan.cells[delivery->order.cell].spec;
     struct runner runner;
-    struct arms arms;
     struct run_result alone;
     runner_init(&runner, NULL, 0);
     judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
     result_init(&alone);
-    arms_init(&arms);
-    run_alone(&runner, ARM_TRIGGER, spec, &alone);
-    arms_run(&arms, spec, &alone, run_alone, &runner);
+    run_alone(&runner, &planned.plan.cells[delivery->order.cell], &alone);
     CHECK_EQUAL(delivery->result->arms.count, alone.arms.count);
     CHECK(delivery->result->digest == alone.digest);
     CHECK(delivery->digest_again == alone.digest);
@@ -108,7 +102,6 @@ static void compare(void *, const struct delivery *delivery)
         CHECK_EQUAL(one->events, other->events);
         arms_seen++;
     }
-    arms_release(&arms);
     result_release(&alone);
     runner_release(&runner);
 }
@@ -122,7 +115,7 @@ static void compare_digests(void *, const struct delivery *delivery)
     struct run_result alone;
     runner_init(&runner, NULL, 0);
     result_init(&alone);
-    run_alone(&runner, ARM_TRIGGER, &cells[delivery->order.cell].spec, &alone);
+    run_alone(&runner, &cells[delivery->order.cell], &alone);
     CHECK(delivery->result->digest == alone.digest);
     CHECK(delivery->digest_again == alone.digest);
     CHECK_EQUAL(delivery->result->events, alone.events);
@@ -183,17 +176,14 @@ TEST(fork_run, runs_that_go_on_with_other_chance_are_what_they_are_alone)
 TEST(fork_run, a_run_that_has_come_back_does_not_part)
 {
     struct runner runner;
-    struct arms arms;
     REQUIRE(planned_open(&planned, text, NULL, &planned_catalog));
     runner_init(&runner, NULL, 0);
-    arms_init(&arms);
     for (uint32_t i = 0; i < 2; i++) {
         const struct run_spec *spec = &planned.plan.cells[i].spec;
         runner_begin(&(struct seed_request){&runner, &planned.plan.cells[i], spec, 3, NULL});
         world_run(runner.world, spec->limit_ns - 1, UINT64_MAX);
-        CHECK_EQUAL(arms_may_part(&arms, spec, &runner), i == 1);
+        CHECK_EQUAL(branches_can_part(runner.world) && branches_may_follow(&runner), i == 1);
     }
-    arms_release(&arms);
     runner_release(&runner);
     planned_close(&planned);
 }

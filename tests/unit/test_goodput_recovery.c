@@ -6,6 +6,7 @@
 #include "tests/unit/snapshot.h"
 
 static struct fixture f;
+static struct spec_load load;
 
 /* Operations of 1 ms, one every step_ms in [from_ms, until_ms), of which so many in a hundred are
  * answered. */
@@ -30,6 +31,12 @@ static void start(void)
                                       .within_ns = 3 * NS_PER_S,
                                       .baseline_min = RNG_ALWAYS / 10 * 9};
     f.spec.check_count = 1;
+    load = (struct spec_load){.name = "users",
+                              .executor = SPEC_CONSTANT_ARRIVAL_RATE,
+                              .duration_ns = INT64_MAX,
+                              .client = {.timeout_ns = NS_PER_S, .deadline_ns = 5 * NS_PER_S}};
+    f.spec.loads = &load;
+    f.spec.load_count = 1;
 }
 
 static void strike(int64_t from_ms, int64_t until_ms)
@@ -59,8 +66,7 @@ TEST(goodput_recovery, counts_from_the_end_of_the_last_fault)
     ask(3600, 7000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 7000 * NS_PER_MS), VERDICT_PASS);
     CHECK_EQUAL(f.result.baseline_per_1000s, 100000);
-    /* The first second with 90 answers or more is the one that starts at 3.5 s. */
-    CHECK_EQUAL(f.result.recovery_ns, 500 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 590 * NS_PER_MS); /* the last failure */
     CHECK_EQUAL(f.result.fault_total, 1);
     CHECK_EQUAL(fixture_row(&f)->comparisons, 1);
     fixture_release(&f);
@@ -74,8 +80,7 @@ TEST(goodput_recovery, does_not_end_while_every_request_fails)
     ask(3000, 3610, 10, 0);
     ask(3610, 7000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 7000 * NS_PER_MS), VERDICT_PASS);
-    /* The second that starts at 3.3 s already has 70 answers. */
-    CHECK_EQUAL(f.result.recovery_ns, 600 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 610 * NS_PER_MS);
     fixture_release(&f);
 }
 
@@ -84,7 +89,7 @@ TEST(goodput_recovery, what_stays_away_is_a_violation)
     start_after_fault();
     ask(3000, 8000, 10, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_SNAPSHOT(fixture_message(&f), "100.0% ... 3s ... 10.0%");
+    CHECK_SNAPSHOT(fixture_message(&f), "3s ... 10.0% ... 100.0%");
     const struct result_violation *first = result_first_violation(&f.result);
     CHECK_EQUAL(first->time_ns, 6 * NS_PER_S);
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_NEVER);
@@ -97,8 +102,8 @@ TEST(goodput_recovery, what_comes_back_too_late_is_a_violation_with_a_recovery_t
     ask(3000, 7000, 10, 10);
     ask(7000, 9000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 9000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_SNAPSHOT(fixture_message(&f), "10.0% ... 3.9s");
-    CHECK_EQUAL(f.result.recovery_ns, 3900 * NS_PER_MS);
+    CHECK_SNAPSHOT(fixture_message(&f), "3.99s ... 3s");
+    CHECK_EQUAL(f.result.recovery_ns, 3990 * NS_PER_MS);
     fixture_release(&f);
 }
 
@@ -111,8 +116,8 @@ TEST(goodput_recovery, what_is_lost_again_is_a_violation)
     ask(11000, 12000, 10, 0);
     ask(12000, 13000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 13000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_SNAPSHOT(fixture_message(&f), "0s ... 2 ... 4s");
-    CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_NEVER);
+    CHECK_SNAPSHOT(fixture_message(&f), "8.99s ... 11s ... 2");
+    CHECK_EQUAL(f.result.recovery_ns, 8990 * NS_PER_MS);
     fixture_release(&f);
 }
 
@@ -123,7 +128,7 @@ TEST(goodput_recovery, what_is_lost_once_and_returns_too_late_is_a_violation_too
     ask(7000, 8000, 10, 0);
     ask(8000, 20000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 20000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_SNAPSHOT(fixture_message(&f), "0s ... 1 ... 4s ... 5s");
+    CHECK_SNAPSHOT(fixture_message(&f), "4.99s ... 7s ... 8s");
     fixture_release(&f);
 }
 
@@ -134,7 +139,7 @@ TEST(goodput_recovery, until_it_is_back_for_good_it_may_come_and_go)
     ask(4000, 5000, 10, 0);
     ask(5000, 12000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 12000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 2000 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 1990 * NS_PER_MS);
     fixture_release(&f);
 }
 
@@ -161,7 +166,7 @@ TEST(goodput_recovery, counts_when_it_lasts_for_as_long_as_asked)
     ask(4000, 5000, 10, 0);
     ask(5000, 12000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 12000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 2000 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 1990 * NS_PER_MS);
     fixture_release(&f);
 }
 
@@ -214,65 +219,78 @@ TEST(goodput_recovery, a_backlog_that_drains_is_none)
     fixture_release(&f);
 }
 
-/* Ten users who each wait for an answer before they go on. */
-static void start_closed(struct spec_load *load)
+/* One user, whose requests each take this long. */
+static void use(int64_t from_ms, int64_t until_ms, int64_t latency_ms)
+{
+    for (int64_t at = from_ms; at < until_ms; at += latency_ms) {
+        f.now = (at - 1) * NS_PER_MS;
+        const uint64_t id = fixture_invoke(&f, SQ_KV_READ, 1, 0);
+        f.now += (latency_ms - 1) * NS_PER_MS;
+        fixture_complete(&f, id, SQ_OUTCOME_OK, 0);
+    }
+}
+
+/* The latency is 10 ms before the fault, and the given one from its end until `slow_ms`. */
+static enum verdict run_closed(int64_t latency_ms, int64_t slow_ms)
 {
     start();
-    *load = (struct spec_load){.name = "users",
-                               .executor = SPEC_CONSTANT_VUS,
-                               .vus = 10,
-                               .duration_ns = INT64_MAX,
-                               .client = {.timeout_ns = NS_PER_S, .deadline_ns = 5 * NS_PER_S}};
-    f.spec.loads = load;
-    f.spec.load_count = 1;
-    begin();
+    load.executor = SPEC_CONSTANT_VUS;
+    fixture_begin(&f);
+    use(1, 1990, 10);
+    strike(2000, 3000);
+    use(3000, slow_ms, latency_ms);
+    use(slow_ms + latency_ms, 19990, 10);
+    return fixture_finish_at(&f, 20100 * NS_PER_MS);
 }
 
 TEST(goodput_recovery, users_who_wait_longer_ask_less_and_are_not_well)
 {
-    struct spec_load load;
-    start_closed(&load);
-    ask(3000, 8000, 20, 100);
-    CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_SNAPSHOT(fixture_message(&f), "50.0%");
+    CHECK_EQUAL(run_closed(20, 20000), VERDICT_FAIL);
+    CHECK_SNAPSHOT(fixture_message(&f), "3s ... 50.");
+    fixture_release(&f);
+    CHECK_EQUAL(run_closed(12, 20000), VERDICT_FAIL);
+    fixture_release(&f);
+    CHECK_EQUAL(run_closed(11, 20000), VERDICT_PASS);
     fixture_release(&f);
 }
 
-TEST(goodput_recovery, a_drop_of_users_requests_within_the_noise_is_unknown)
+TEST(goodput_recovery, users_must_be_as_fast_as_before_by_the_deadline)
 {
-    struct spec_load load;
-    start_closed(&load);
-    ask(3000, 8000, 12, 100);
-    CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_UNKNOWN);
-    CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_UNKNOWN);
+    CHECK_EQUAL(run_closed(20, 4500), VERDICT_PASS);
+    CHECK(f.result.recovery_ns >= 1400 * NS_PER_MS && f.result.recovery_ns <= 1500 * NS_PER_MS);
+    fixture_release(&f);
+    CHECK_EQUAL(run_closed(20, 9000), VERDICT_FAIL);
     fixture_release(&f);
 }
 
-/* A second needs 90 responses, so 4 standard deviations are 37.9 of them. */
-TEST(goodput_recovery, a_drop_lacks_over_4_standard_deviations)
+TEST(goodput_recovery, patient_clients_do_not_hide_that_no_response_arrives)
 {
-    for (int64_t responses = 52; responses <= 53; responses++) {
-        struct spec_load load;
-        start_closed(&load);
-        ask(3000, 7000 + (10 * responses), 10, 100);
-        ask(8000, 20000, 10, 100);
-        CHECK_EQUAL(fixture_finish_at(&f, 20000 * NS_PER_MS) == VERDICT_PASS, responses == 53);
+    start_after_fault();
+    load.client = (struct spec_client){.timeout_ns = 60 * NS_PER_S, .deadline_ns = 60 * NS_PER_S};
+    const uint64_t first = f.operation_count;
+    for (int64_t at = 3000; at < 8000; at += 10) {
+        f.now = at * NS_PER_MS;
+        fixture_invoke(&f, SQ_KV_READ, 1, 0);
+    }
+    for (uint64_t id = first; id < f.operation_count; id++) {
+        f.now = 8 * NS_PER_S;
+        fixture_complete(&f, id, SQ_OUTCOME_OK, 0);
+    }
+    ask(8010, 12000, 10, 100);
+    CHECK_EQUAL(fixture_finish_at(&f, 12000 * NS_PER_MS), VERDICT_FAIL);
+    CHECK(f.result.recovery_ns > 4500 * NS_PER_MS && f.result.recovery_ns <= 5 * NS_PER_S);
+    fixture_release(&f);
+}
+
+TEST(goodput_recovery, the_ratio_also_limits_a_loss_that_is_too_small_for_an_outage)
+{
+    for (uint32_t percent = 87; percent <= 93; percent += 6) {
+        start_after_fault();
+        ask(3000, 4000, 10, 100);
+        ask(4000, 12000, 10, percent);
+        CHECK_EQUAL(fixture_finish_at(&f, 12000 * NS_PER_MS) == VERDICT_PASS, percent > 90);
         fixture_release(&f);
     }
-}
-
-TEST(goodput_recovery, fewer_users_ask_less)
-{
-    static const struct spec_stage stages[] = {{2 * NS_PER_S, 10}, {NS_PER_S, 5}, {NS_PER_S, 5}};
-    struct spec_load load;
-    start_closed(&load);
-    load.executor = SPEC_RAMPING_VUS;
-    load.stages = stages;
-    load.stage_count = 3;
-    ask(3000, 8000, 20, 100);
-    CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 0);
-    fixture_release(&f);
 }
 
 TEST(goodput_recovery, too_little_time_after_the_fault_is_unknown)
@@ -327,7 +345,7 @@ TEST(goodput_recovery, the_late_effect_of_a_lasting_fault_is_no_relapse)
     ask(22000, 24000, 20, 0);
     ask(24000, 36000, 20, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 36000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 22000 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 21980 * NS_PER_MS);
     fixture_release(&f);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The rule for loops, on series that are made by hand. */
-#include "analysis/metastability/loop_rule.h"
+#include "analysis/recovery/loop_rule.h"
 #include "analysis/metastability/work_summary.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"

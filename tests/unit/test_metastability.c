@@ -4,13 +4,16 @@
  * randomness in each, and nothing but the relief in a probe), and the way of a verdict into the
  * results file. */
 #include "analysis/run/judge.h"
-#include "analysis/metastability/arm_plan.h"
+#include "analysis/metastability/arm_spec.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/results/results.h"
+#include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
+#include "sim/core/request_flows.h"
 #include "sim/run.h"
+#include "sim/worker/run/seed_run.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
 #include "tests/unit/mistake.h"
@@ -34,12 +37,24 @@ struct step {
 };
 
 static struct spec_fault trigger_fault = {.name = "outage", .is_trigger = true};
-static struct spec_load steady = {.name = "steady"};
+static struct spec_load steady = {.name = "steady",
+                                  .executor = SPEC_CONSTANT_ARRIVAL_RATE,
+                                  .duration_ns = INT64_MAX,
+                                  .client = {.timeout_ns = NS_PER_S, .deadline_ns = NS_PER_S}};
+/* How the next arms differ from the usual ones. */
+static struct {
+    int64_t backlog_s; /* the probe arm has late responses until then */
+    int64_t trigger_end_ns;
+    bool lacks_trigger;
+    enum run_arm cut; /* ARM_TRIGGER: none is cut */
+    uint32_t probes;  /* counts those arms */
+} twist;
 static struct run_spec spec;
 
 static void set_up(void)
 {
     trigger_fault = (struct spec_fault){.name = "outage", .is_trigger = true};
+    twist = (typeof(twist)){.trigger_end_ns = TRIGGER_END_S * NS_PER_S};
     spec = (struct run_spec){
         .warmup_ns = 5 * NS_PER_S,
         .limit_ns = LIMIT_S * NS_PER_S,
@@ -54,59 +69,131 @@ static void set_up(void)
                           .ratio_millionths = 950000,
                           .timeouts_max = (UINT64_C(1) << 32) / 100,
                           .hold_ns = 5 * NS_PER_S,
-                          .within_ns = 20 * NS_PER_S},
+                          .within_ns = 20 * NS_PER_S,
+                          .has_own_terms = true},
     };
 }
 
-/* A run of `seconds` in which the trigger struck at 10 s and ended at TRIGGER_END_S. */
-static void make_run(struct run_result *run, const struct step *steps, int64_t seconds)
+static void add_second(struct run_result *run, struct flows *flows, int64_t at_s, uint32_t percent)
+{
+    const uint32_t attempts = percent >= 95 ? 100 : 300;
+    vec_append(&run->windows,
+               &(struct result_window){at_s * NS_PER_S, NS_PER_S, 100, attempts, percent,
+                                       .timeouts = attempts - 100, .judged = 100, .good = percent,
+                                       .judged_attempts = attempts});
+    for (uint32_t i = 0; i < 100; i++) {
+        const int64_t start_ns = (at_s * NS_PER_S) + (i * 10 * NS_PER_MS);
+        const bool is_good = i * percent / 100 < (i + 1) * percent / 100;
+        vec_append(&flows_at(flows, 0)->requests,
+                   &(struct flow_request){start_ns, start_ns + NS_PER_MS,
+                                          .error = is_good ? 0 : SQ_E_TIMEOUT});
+    }
+}
+
+/* An arm in which the trigger struck at 10 s. Its last step lasts forever. */
+static void make_run(struct run_result *run, struct flows *flows, const struct step *steps,
+                     const struct recovery_request *request, const struct run_spec *own)
 {
     result_clear(run);
-    for (int64_t s = 0; s < seconds; s++) {
-        while (s >= steps->until_s) {
-            steps++;
-        }
-        struct result_window *window = vec_push(&run->windows);
-        window->t_ns = s * NS_PER_S;
-        window->duration_ns = NS_PER_S;
-        window->offered = 100;
-        window->judged = 100;
-        window->good = steps->percent;
-        window->ok = steps->percent;
-        window->attempts = steps->percent >= 95 ? 100 : 300;
-        window->judged_attempts = window->attempts;
-        window->timeouts = steps->percent >= 95 ? 0 : 200;
+    flows->count = 0;
+    flows->until_ns = own->limit_ns;
+    flows_add(flows, &(struct request_flow){.role = FLOW_LOAD});
+    for (int64_t s = 0; s < own->limit_ns / NS_PER_S; s++) {
+        steps += s >= steps->until_s && steps->until_s < 1000 ? 1 : 0;
+        add_second(run, flows, s, steps->percent);
+        ((struct result_window *)vec_at(&run->windows, s))->unwanted =
+            request->arm == ARM_PROBE && s >= TRIGGER_END_S && s < twist.backlog_s ? 100 : 0;
     }
-    struct result_fault *fault = vec_push(&run->faults);
-    result_copy_text(fault->name, sizeof(fault->name), "outage");
-    fault->start_ns = 10 * NS_PER_S;
-    fault->end_ns = TRIGGER_END_S * NS_PER_S;
-    run->fault_total = 1;
-    run->digest = (uint64_t)seconds;
+    if (request->arm != ARM_CONTROL && !twist.lacks_trigger) {
+        vec_append(&run->faults, &(struct result_fault){"outage", .start_ns = 10 * NS_PER_S,
+                                                        .end_ns = twist.trigger_end_ns});
+        run->fault_total = 1;
+    }
+    run->is_cut = request->arm == twist.cut && twist.cut != ARM_TRIGGER;
+    twist.probes += request->arm == ARM_PROBE ? 1 : 0;
 }
 
 static const struct step always_well[] = {{1000, 100}};
 static const struct step never_back[] = {{10, 100}, {1000, 0}};
 
-/* Runs the driver on arms by hand: index = enum run_arm; NULL: it must not be asked for. */
-static void judge(const struct step *const arms[ARM_COUNT], struct run_result *result)
+/* Serves each request with arms by hand: index = enum run_arm; NULL: it must not be kept. */
+static void judge(const struct step *const steps[ARM_COUNT], struct run_result *result)
 {
-    static const int64_t seconds[] = {LIMIT_S, 2 * LIMIT_S, 2 * LIMIT_S, LIMIT_S + 20 + 20 + 10};
-    struct run_result run;
-    result_init(&run);
-    make_run(result, arms[ARM_TRIGGER], seconds[ARM_TRIGGER]);
-    metastability_add_arm(&spec, ARM_TRIGGER, result, result);
-    enum run_arm arm;
-    while (arm_plan_next(result, &arm)) {
-        CHECK(arms[arm] != NULL);
-        make_run(&run, arms[arm] != NULL ? arms[arm] : never_back, seconds[arm]);
-        metastability_add_arm(&spec, arm, &run, result);
-    }
-    metastability_decide(&spec, result);
+    struct run_result runs[ARM_COUNT];
+    struct flows flows[ARM_COUNT];
+    struct run_spec specs[ARM_COUNT];
+    struct recovery_arms arms = {.work = &result->work};
+    struct diagnosis diagnosis = {0};
+    struct arena arena;
+    arena_init(&arena);
     for (uint32_t i = 0; i < ARM_COUNT; i++) {
-        CHECK_EQUAL(result_arm_find(result, (enum run_arm)i) != NULL, arms[i] != NULL);
+        result_init(&runs[i]);
+        flows_init(&flows[i]);
     }
-    result_release(&run);
+    for (; !diagnosis.is_decided; diagnosis = recovery_diagnose(&arms)) {
+        const enum run_arm arm = diagnosis.request.arm;
+        struct run_result *run = arm == ARM_TRIGGER ? result : &runs[arm];
+        arm_spec_derive(&spec, diagnosis.request, &arena, &specs[arm]);
+        make_run(run, &flows[arm], steps[steps[arm] != NULL ? arm : ARM_TRIGGER],
+                 &diagnosis.request, &specs[arm]);
+        arms.of[arm] = (struct recovery_arm){&specs[arm], run, .flows = &flows[arm]};
+    }
+    metastability_add_arms(&arms, &diagnosis, result);
+    metastability_add_check(&spec, result);
+    run_verdict_decide(result);
+    for (uint32_t i = 0; i < ARM_COUNT; i++) {
+        CHECK_EQUAL(result_arm_find(result, (enum run_arm)i) != NULL, steps[i] != NULL);
+        result_release(&runs[i]);
+        flows_release(&flows[i]);
+    }
+    arena_release(&arena);
+}
+
+static int64_t length_s(const struct run_result *result, enum run_arm arm)
+{
+    return result_arm_find(result, arm)->limit_ns / NS_PER_S;
+}
+
+/* The mitigated arm is well 110 s after the trigger, so the other one gets 165 s. */
+TEST(metastability, a_mitigation_gets_credit_only_after_a_fair_comparison)
+{
+    static const struct step timer[] = {{10, 100}, {130, 0}, {1000, 100}};
+    struct run_result result;
+    result_init(&result);
+    set_up();
+    spec.metastability.probe_ns = 80 * NS_PER_S;
+    judge((const struct step *const[]){never_back, always_well, never_back, timer}, &result);
+    CHECK_EQUAL(result.metastability, METASTABILITY_METASTABLE);
+    CHECK_EQUAL(length_s(&result, ARM_DOUBLED), TRIGGER_END_S + 165);
+    CHECK_EQUAL(length_s(&result, ARM_CONTROL), TRIGGER_END_S + 165);
+    judge((const struct step *const[]){timer, always_well, timer, NULL}, &result);
+    CHECK_EQUAL(result.metastability, METASTABILITY_STABLE);
+    CHECK_EQUAL(result.recovery_ns, 110 * NS_PER_S);
+    result_release(&result);
+}
+
+TEST(metastability, a_short_time_limit_does_not_shorten_the_deadline)
+{
+    static const struct step slow[] = {{10, 100}, {150, 0}, {1000, 100}};
+    struct run_result result;
+    result_init(&result);
+    set_up();
+    spec.metastability.within_ns = 140 * NS_PER_S;
+    judge((const struct step *const[]){slow, always_well, slow, NULL}, &result);
+    CHECK_EQUAL(length_s(&result, ARM_DOUBLED), TRIGGER_END_S + 140 + 10);
+    CHECK_EQUAL(result.verdict, VERDICT_PASS);
+    result_release(&result);
+}
+
+TEST(metastability, a_burst_at_the_end_is_watched_until_it_is_over)
+{
+    static const struct step burst[] = {{10, 100}, {70, 0}, {117, 100}, {123, 0}, {1000, 100}};
+    struct run_result result;
+    result_init(&result);
+    set_up();
+    judge((const struct step *const[]){burst, always_well, burst, NULL}, &result);
+    CHECK_EQUAL(result.metastability, METASTABILITY_STABLE);
+    result_release(&result);
 }
 
 TEST(metastability, what_comes_back_in_time_is_stable_and_runs_two_arms)
@@ -191,7 +278,7 @@ TEST(metastability, a_relapse_after_the_probe_fails_without_a_label)
     CHECK_TEXT(result.reason, "did-not-recover");
     REQUIRE(result.violations.count == 1);
     const struct result_violation *violation = vec_at(&result.violations, 0);
-    CHECK_SNAPSHOT(violation->message, "20s");
+    CHECK_SNAPSHOT(violation->message, "320s ... 20s");
     result_release(&result);
 }
 
@@ -216,32 +303,11 @@ TEST(metastability, a_run_without_a_label_is_compared_with_every_set_of_expected
  * `percent`. Returns the number of probe arms that were run. */
 static uint32_t judge_backlog(int64_t backlog_s, uint32_t percent, struct run_result *result)
 {
-    const struct step probed[] = {{10, 100}, {backlog_s, 0}, {100000, percent}};
-    struct run_spec current = spec;
-    struct run_result run;
-    enum run_arm arm;
-    uint32_t probes = 0;
-    result_init(&run);
-    make_run(result, never_back, LIMIT_S);
-    metastability_add_arm(&spec, ARM_TRIGGER, result, result);
-    while (arm_plan_next(result, &arm)) {
-        if (arm == ARM_PROBE) {
-            make_run(&run, probed, LIMIT_S + current.metastability.probe_ns / NS_PER_S + 30);
-            probes++;
-        } else {
-            make_run(&run, arm == ARM_CONTROL ? always_well : never_back, 2 * LIMIT_S);
-        }
-        for (uint32_t s = TRIGGER_END_S; arm == ARM_PROBE && s < run.windows.count; s++) {
-            ((struct result_window *)vec_at(&run.windows, s))->unwanted = s < backlog_s ? 100 : 0;
-        }
-        metastability_add_arm(&current, arm, &run, result);
-        arm_plan_extend_probe(&spec, &current, result);
-    }
-    metastability_decide(&spec, result);
-    CHECK_EQUAL(result->arms.count, ARM_COUNT);
-    CHECK_EQUAL(result->arm_windows.count, 5 * LIMIT_S + run.windows.count);
-    result_release(&run);
-    return probes;
+    const struct step probed[] = {{10, 100}, {backlog_s, 0}, {1000, percent}};
+    twist.backlog_s = backlog_s;
+    twist.probes = 0;
+    judge((const struct step *const[]){never_back, always_well, never_back, probed}, result);
+    return twist.probes;
 }
 
 TEST(metastability, the_probe_is_extended_until_it_gives_a_label_or_reaches_the_limit)
@@ -266,30 +332,8 @@ TEST(metastability, the_probe_is_extended_until_it_gives_a_label_or_reaches_the_
         CHECK_EQUAL(result.verdict, VERDICT_FAIL);
         CHECK_TEXT(result.reason, rows[i].reason);
     }
-    result_release(&result);
-}
-
-TEST(metastability, a_relief_too_short_for_the_backlog_decides_nothing)
-{
-    struct run_result result;
-    struct run_result run;
-    result_init(&result);
-    result_init(&run);
-    set_up();
-    make_run(&result, never_back, LIMIT_S);
-    metastability_add_arm(&spec, ARM_TRIGGER, &result, &result);
-    make_run(&run, always_well, 2 * LIMIT_S);
-    metastability_add_arm(&spec, ARM_CONTROL, &run, &result);
-    make_run(&run, never_back, 2 * LIMIT_S);
-    metastability_add_arm(&spec, ARM_DOUBLED, &run, &result);
-    make_run(&run, never_back, LIMIT_S + 50);
-    struct result_window *last = vec_at(&run.windows, LIMIT_S + 19);
-    last->unwanted = 1;
-    metastability_add_arm(&spec, ARM_PROBE, &run, &result);
-    metastability_decide(&spec, &result);
     CHECK_EQUAL(result_arm_find(&result, ARM_PROBE)->outcome, ARM_DRAINING);
     CHECK_EQUAL(result.metastability, METASTABILITY_UNDECIDED);
-    result_release(&run);
     result_release(&result);
 }
 
@@ -392,19 +436,10 @@ TEST(metastability, without_a_probe_a_stuck_run_fails_as_did_not_recover)
     result_init(&result);
     set_up();
     spec.metastability.probe = SPEC_PROBE_NONE;
-    make_run(&result, never_back, LIMIT_S);
-    metastability_add_arm(&spec, ARM_TRIGGER, &result, &result);
-    struct run_result run;
-    result_init(&run);
-    make_run(&run, always_well, 2 * LIMIT_S);
-    metastability_add_arm(&spec, ARM_CONTROL, &run, &result);
-    make_run(&run, never_back, 2 * LIMIT_S);
-    metastability_add_arm(&spec, ARM_DOUBLED, &run, &result);
-    metastability_decide(&spec, &result);
+    judge((const struct step *const[]){never_back, always_well, never_back, NULL}, &result);
     CHECK_EQUAL(result.metastability, METASTABILITY_UNDECIDED);
     CHECK_EQUAL(result.verdict, VERDICT_FAIL);
     CHECK_TEXT(result.reason, "did-not-recover");
-    result_release(&run);
     result_release(&result);
 }
 
@@ -423,26 +458,17 @@ TEST(metastability, a_good_spell_that_does_not_last_is_no_recovery)
 TEST(metastability, without_a_trigger_that_struck_and_ended_nothing_is_said)
 {
     struct run_result result;
-    struct run_result run;
     result_init(&result);
-    result_init(&run);
-    set_up();
-    make_run(&result, always_well, LIMIT_S);
-    ((struct result_fault *)vec_at(&result.faults, 0))->end_ns = INT64_MAX;
-    metastability_add_arm(&spec, ARM_TRIGGER, &result, &result);
-    CHECK_EQUAL(result_arm_find(&result, ARM_TRIGGER)->outcome, ARM_CUT);
-    make_run(&result, always_well, LIMIT_S);
-    vec_clear(&result.faults);
-    result.fault_total = 0;
-    metastability_add_arm(&spec, ARM_TRIGGER, &result, &result);
-    CHECK_EQUAL(result_arm_find(&result, ARM_TRIGGER)->outcome, ARM_CUT);
-    make_run(&run, always_well, 2 * LIMIT_S);
-    metastability_add_arm(&spec, ARM_CONTROL, &run, &result);
-    run.is_cut = true;
-    metastability_add_arm(&spec, ARM_DOUBLED, &run, &result);
-    metastability_decide(&spec, &result);
-    CHECK_EQUAL(result.metastability, METASTABILITY_UNDECIDED);
-    result_release(&run);
+    for (uint32_t i = 0; i < 3; i++) {
+        set_up();
+        twist.trigger_end_ns = i == 0 ? INT64_MAX : twist.trigger_end_ns;
+        twist.lacks_trigger = i == 1;
+        twist.cut = i == 2 ? ARM_DOUBLED : ARM_TRIGGER;
+        judge((const struct step *const[]){never_back, always_well, never_back, NULL}, &result);
+        CHECK_EQUAL(result_arm_find(&result, ARM_DOUBLED)->outcome, ARM_CUT);
+        CHECK_EQUAL(result.metastability, METASTABILITY_UNDECIDED);
+        CHECK_EQUAL(result.verdict, VERDICT_UNKNOWN);
+    }
     result_release(&result);
 }
 
@@ -505,31 +531,22 @@ static void lab_close(struct lab *lab)
     judge_free(lab->judge);
 }
 
+static void derive(const struct run_spec *whole, enum run_arm arm, struct arena *arena,
+                   struct run_spec *derived)
+{
+    arm_spec_derive(whole, arm_spec_recall(whole, arm, NULL), arena, derived);
+}
+
 /* The verdict on one seed of a scenario. */
 static void judge_storm(const char *yaml, uint64_t seed, struct run_result *result)
 {
     struct planned planned;
     REQUIRE(plan_open(&planned, yaml));
-    const struct run_spec *whole = &planned.plan.cells[0].spec;
-    struct lab lab;
-    struct arena arena;
-    struct run_result run;
-    enum run_arm arm;
-    lab_open(&lab, seed);
-    arena_init(&arena);
-    result_init(&run);
-    run_arm(&lab, whole, result);
-    metastability_add_arm(whole, ARM_TRIGGER, result, result);
-    while (arm_plan_next(result, &arm)) {
-        struct run_spec *derived = arena_alloc(&arena, sizeof(*derived));
-        metastability_derive(whole, arm, &arena, derived);
-        run_arm(&lab, derived, &run);
-        metastability_add_arm(whole, arm, &run, result);
-    }
-    metastability_decide(whole, result);
-    lab_close(&lab);
-    result_release(&run);
-    arena_release(&arena);
+    struct runner runner;
+    runner_init(&runner, NULL, 0);
+    const struct seed_request request = runner_request(&runner, planned.plan.cells, seed);
+    seed_run(&request, (struct seed_options){.extent = SEED_FINAL}, result);
+    runner_release(&runner);
     planned_close(&planned);
 }
 
@@ -552,14 +569,14 @@ TEST(metastability, a_real_storm_is_metastable_and_its_control_holds)
     result_release(&result);
 }
 
-TEST(metastability, a_relief_too_short_for_a_real_backlog_is_seen)
+TEST(metastability, a_relief_too_short_for_a_real_backlog_is_extended)
 {
     struct run_result result;
     result_init(&result);
     judge_storm(storm_off, 1, &result);
-    CHECK_EQUAL(result.metastability, METASTABILITY_UNDECIDED);
+    CHECK_EQUAL(result.metastability, METASTABILITY_METASTABLE);
     REQUIRE(result_arm_find(&result, ARM_PROBE) != NULL);
-    CHECK_EQUAL(result_arm_find(&result, ARM_PROBE)->outcome, ARM_DRAINING);
+    CHECK(result_arm_find(&result, ARM_PROBE)->since_ns > 80 * NS_PER_S);
     result_release(&result);
 }
 
@@ -630,14 +647,14 @@ TEST(metastability, arrivals_and_keys_are_the_same_in_all_arms)
         CHECK(first.count > 1500);
         for (uint32_t i = 1; i < ARM_COUNT; i++) {
             struct run_spec *arm = arena_alloc(&arena, sizeof(*arm));
-            metastability_derive(whole, (enum run_arm)i, &arena, arm);
+            derive(whole, (enum run_arm)i, &arena, arm);
             collect(&lab, arm, load, &other);
             REQUIRE(other.count > first.count);
             CHECK(memcmp(first.items, other.items, first.count * sizeof(struct wish)) == 0);
         }
     }
     struct run_spec control;
-    metastability_derive(whole, ARM_CONTROL, &arena, &control);
+    derive(whole, ARM_CONTROL, &arena, &control);
     collect(&lab, &control, 1, &other);
     CHECK_EQUAL(other.count, 0);
     CHECK_EQUAL(control.fault_count, 0);
@@ -700,7 +717,7 @@ TEST(metastability, every_kind_of_trigger_is_left_out_without_a_trace)
         vec_init(&first, sizeof(struct wish), UINT32_MAX);
         vec_init(&other, sizeof(struct wish), UINT32_MAX);
         lab_open(&lab, 7);
-        metastability_derive(whole, ARM_CONTROL, &arena, &control);
+        derive(whole, ARM_CONTROL, &arena, &control);
         CHECK_EQUAL(control.fault_count, 0);
         uint64_t plain = digest_of(&lab, &without.plan.cells[0].spec, 50 * NS_PER_S);
         CHECK(digest_of(&lab, &control, 50 * NS_PER_S) == plain);
@@ -787,8 +804,8 @@ TEST(metastability, a_probe_starts_from_the_very_state_that_was_stuck)
         struct run_spec probe;
         arena_init(&arena);
         lab_open(&lab, 2);
-        metastability_derive(whole, ARM_DOUBLED, &arena, &doubled);
-        metastability_derive(whole, ARM_PROBE, &arena, &probe);
+        derive(whole, ARM_DOUBLED, &arena, &doubled);
+        derive(whole, ARM_PROBE, &arena, &probe);
         int64_t before = whole->limit_ns - 1;
         uint64_t trigger = state_at(&lab, whole, before);
         CHECK(state_at(&lab, &doubled, before) == trigger);
@@ -812,7 +829,7 @@ TEST(metastability, a_relief_holds_back_retries_or_operations_and_nothing_else)
     arena_init(&arena);
     result_init(&result);
     lab_open(&lab, 2);
-    metastability_derive(whole, ARM_PROBE, &arena, &probe);
+    derive(whole, ARM_PROBE, &arena, &probe);
     run_arm(&lab, &probe, &result);
     uint32_t again = 0;
     for (uint32_t i = 0; i < lab.world->history.operations.count; i++) {

@@ -236,6 +236,7 @@ TEST(recovery_rule, slow_and_hanging_requests)
     start();
     CHECK_EQUAL(delay((struct range){1100, COUNT, 1}, 2 * NS_PER_S), RECOVERY_IN_TIME);
     question.is_about_latency = true;
+    question.slack_ns = 250 * NS_PER_MS;
     CHECK_EQUAL(delay((struct range){1100, COUNT, 1}, 252 * NS_PER_MS), RECOVERY_IN_TIME);
     CHECK_EQUAL(delay((struct range){1100, COUNT, 1}, 253 * NS_PER_MS), RECOVERY_NEVER);
     start();

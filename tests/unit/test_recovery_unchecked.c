@@ -59,11 +59,6 @@ static void record(struct flows *flows, int64_t fails_one_in)
     }
 }
 
-static const struct flows *reference(void *context)
-{
-    return context;
-}
-
 static struct seen review(struct story story)
 {
     static const struct sq_model model = {.name = "server"};
@@ -97,8 +92,8 @@ static struct seen review(struct story story)
     record(&own, story.fails_one_in);
     record(&usual, 0);
     own.up_since_ns = up_since_ns;
-    own.reference = reference;
-    own.context = &usual;
+    own.branches =
+        &(struct flow_branches){.longest[FLOW_WITHOUT_TROUBLE] = &usual, .is_final = {true, true}};
     struct run_result result;
     result_init(&result);
     result.sim_ns = LIMIT_NS;

@@ -11,7 +11,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
-#include "analysis/metastability/window_sum.h"
+#include "analysis/run/window_sum.h"
 #include "analysis/outcome/asked.h"
 #include "sim/worker/run/seed_run.h"
 

@@ -3,8 +3,9 @@
  * squall replay: one seed again, exactly. Its digest is compared with the one that results.sqlite
  * remembers; it can be stopped at an instant or just before the failure, and traced. */
 #include "analysis/run/run_verdict.h"
-#include "analysis/metastability/arm_plan.h"
+#include "analysis/metastability/arm_spec.h"
 #include "analysis/outcome/standing.h"
+#include "analysis/run/window_sum.h"
 #include "sim/base/outfile.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/private_file.h"
@@ -47,7 +48,7 @@
 #include "sim/spec/part.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episode/episodes.h"
-#include "sim/worker/run/diagnosis.h"
+#include "sim/spec/program.h"
 #include "sim/worker/story/failure_trace.h"
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/run/rerun.h"
@@ -234,11 +235,38 @@ static bool run_to_end(const struct seed_request *run, struct replay_arguments *
     return is_written;
 }
 
+/* The verdict needs further runs, so the run itself is shown first. */
+static void print_run(const struct run_spec *spec, const struct run_result *result)
+{
+    const int64_t last_ns = spec->metastability.hold_ns;
+    const struct window_sum end =
+        window_sum_of(&result->windows, spec->limit_ns - last_ns, INT64_MAX);
+    const struct result_violation *failure = result_first_violation(result);
+    char length[UNITS_BYTES];
+    printf(
+        "  run as written: %llu of %llu requests succeeded, and %llu of %llu in time in its last "
+        "%s%s%s\n",
+        (unsigned long long)result->ok, (unsigned long long)result->offered,
+        (unsigned long long)end.good, (unsigned long long)end.judged,
+        units_format_duration(last_ns, length, sizeof(length)),
+        failure != NULL ? ". It fails " : "", failure != NULL ? failure->check : "");
+    (void)fflush(stdout);
+}
+
+static void print_progress(enum run_arm arm, int64_t until_ns)
+{
+    char until[UNITS_BYTES];
+    (void)fprintf(stderr, "squall: running the arm %s until %s\n", arm_name(arm),
+                  units_format_duration(until_ns, until, sizeof(until)));
+}
+
 /* The other arms, and the verdict. */
 static void judge_arms(const struct seed_request *run, struct run_result *result)
 {
     const struct cell *cell = run->cell;
-    seed_run_add_arms(run, result);
+    const bool is_slow =
+        spec_has_programs(&cell->spec) || result->events > FAILURE_TRACE_RUN_EVENTS;
+    seed_run_add_arms(run, is_slow ? print_progress : NULL, result);
     if (result->metastability == METASTABILITY_NONE) {
         return;
     }
@@ -271,8 +299,8 @@ static void open_runner(struct runner *runner, const struct replay_arguments *ar
 }
 
 /* The lengths that a campaign uses for this seed depend on the arms, so they are run. */
-static void recall_arms(const struct replay_arguments *arguments, const struct cell *cell,
-                        struct run_spec *spec)
+static struct recovery_request recall_arm(const struct replay_arguments *arguments,
+                                          const struct cell *cell)
 {
     struct runner runner;
     struct run_result result;
@@ -280,27 +308,28 @@ static void recall_arms(const struct replay_arguments *arguments, const struct c
     result_init(&result);
     const struct seed_request run = runner_request(&runner, cell, arguments->seed);
     seed_run(&run, (struct seed_options){.extent = SEED_FINAL}, &result);
-    arm_plan_recall(spec, &result);
+    const struct recovery_request request = arm_spec_recall(&cell->spec, arguments->arm, &result);
     result_release(&result);
     runner_release(&runner);
+    return request;
 }
 
 static void derive_arm(const struct replay_arguments *arguments, struct opened *opened,
                        struct run_spec *derived)
 {
     const struct cell *cell = &opened->plan.cells[arguments->cell];
-    struct run_spec spec = cell->spec.metastability.is_asked
-                               ? cell->spec
-                               : *diagnosis_derive(&cell->spec, &opened->plan.arena);
+    const struct run_spec *spec = cell->spec.metastability.is_asked
+                                      ? &cell->spec
+                                      : arm_spec_imply(&cell->spec, &opened->plan.arena);
+    const struct recovery_request request = arguments->arm == ARM_TRIGGER
+                                                ? arm_spec_recall(spec, ARM_TRIGGER, NULL)
+                                                : recall_arm(arguments, cell);
     char length[32];
-    if (arguments->arm >= (spec.metastability.is_implied ? ARM_CONTROL : ARM_DOUBLED)) {
-        recall_arms(arguments, cell, &spec);
-    }
-    if (arguments->arm == ARM_PROBE && spec.metastability.probe != SPEC_PROBE_RESTART) {
+    arm_spec_derive(spec, request, &opened->plan.arena, derived);
+    if (arguments->arm == ARM_PROBE && request.probe != SPEC_PROBE_RESTART) {
         fprintf(stderr, "squall: probe length %s\n",
-                units_format_duration(spec.metastability.probe_ns, length, sizeof(length)));
+                units_format_duration(derived->metastability.probe_ns, length, sizeof(length)));
     }
-    metastability_derive(&spec, arguments->arm, &opened->plan.arena, derived);
 }
 
 /* Who reads the run. */
@@ -540,6 +569,7 @@ static struct replay_sequel explain_run(const struct replay_stories *stories, bo
     struct replay_arguments *arguments = stories->arguments;
     struct replay_sequel sequel = {0};
     if (has_arms || (result->is_suspect && has_all_stages(arguments))) {
+        print_run(&run->cell->spec, result);
         replay_stories_write(stories);
         judge_arms(run, result);
     } else if (has_stories(arguments)) {

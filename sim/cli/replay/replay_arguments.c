@@ -11,7 +11,7 @@
 #include "sim/cli/replay/replay_bundle.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
-#include "sim/worker/run/arms.h"
+#include "sim/worker/run/branches.h"
 
 #include <argp.h>
 #include <string.h>
@@ -161,7 +161,7 @@ static void parse_seed(struct argp_state *state, struct replay_arguments *argume
 static void parse_arm(struct argp_state *state, const char *text)
 {
     struct replay_arguments *arguments = state->input;
-    if (!arms_find(text, &arguments->arm)) {
+    if (!branches_find(text, &arguments->arm)) {
         usage_error(state, MISTAKE_UNKNOWN_VALUE,
                     "--arm takes 'trigger', 'control', 'doubled' or 'probe', not '%s'", text);
     }

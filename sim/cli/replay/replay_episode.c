@@ -76,6 +76,6 @@ void replay_episode_tell(const struct replay_stories *stories,
         if (result->violations.count < RESULT_VIOLATIONS_MAX) {
             vec_append(&result->violations, &replayed->harm.failure);
         }
-        run_verdict_worsen(result, VERDICT_FAIL, replayed->harm.failure.check);
+        run_verdict_decide(result);
     }
 }

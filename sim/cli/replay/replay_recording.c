@@ -6,7 +6,7 @@
 #include "sim/base/outfile.h"
 #include "sim/campaign/recordings.h"
 #include "sim/cli/given_recording.h"
-#include "sim/worker/run/arms.h"
+#include "sim/worker/run/branches.h"
 #include "sim/worker/software/inputs.h"
 
 static struct inputs inputs;

@@ -515,7 +515,7 @@ static struct spec_metastability test_of_suspect(const struct run_spec *spec)
                                        .probe = SPEC_PROBE_SHED,
                                        .shed_to = SPEC_OWN_SHED_TO,
                                        .probe_ns = max_i64(spec->limit_ns, VERDICT_STABLE_NS),
-                                       .ratio_millionths = UNITS_RATIO_ONE / 100 * 95,
+                                       .ratio_millionths = VERDICT_GOODPUT_MILLIONTHS,
                                        .timeouts_max = (RNG_ALWAYS + 50) / 100, /* 1%, rounded */
                                        .hold_ns = 5 * NS_PER_S,
                                        .within_ns = max_i64(spec->limit_ns / 2, VERDICT_STABLE_NS)};

@@ -212,7 +212,6 @@ static void violate(const struct session *session, uint32_t index, struct run_re
                result_find_violation(result, check) == NULL) {
         blame_episode(result, &violation, row, index);
     }
-    run_verdict_worsen(result, VERDICT_FAIL, check);
 }
 
 /* Were clients served in most episodes as long as all machines were up? Else it is no transition
@@ -248,10 +247,16 @@ static bool has_failing_load(const struct run_spec *spec, const struct run_resul
     return false;
 }
 
+static bool is_clean(const struct run_result *result)
+{
+    return result->verdict == VERDICT_PASS && result->doubt[0] == '\0' &&
+           result_first_violation(result) == NULL;
+}
+
 static void set_unknown(struct run_result *result, struct result_check *row)
 {
     row->is_unknown = true;
-    run_verdict_worsen(result, VERDICT_UNKNOWN, row->name);
+    run_verdict_add_doubt(result, row->name);
 }
 
 /* `unsettled` episodes were served neither before the transition nor after it; 0: nothing was. */
@@ -294,7 +299,7 @@ static void doubt_short_outages(struct episodes *episodes, struct run_result *re
                                 struct result_check *row)
 {
     const struct absences *absences = &episodes->found.absences;
-    if (!row->is_unknown && absences->is_failed && result->verdict == VERDICT_PASS) {
+    if (!row->is_unknown && absences->is_failed && is_clean(result)) {
         const long long away_s = absences->points[absences->count - 1].away_ns / NS_PER_S;
         set_unknown(result, row);
         snprintf(row->why, sizeof(row->why),
@@ -302,7 +307,7 @@ static void doubt_short_outages(struct episodes *episodes, struct run_result *re
                  "recover. To see why, set availability.episodes.settle=%llds",
                  away_s, away_s);
     }
-    if (!row->is_unknown && absences->leaves_weak_node && result->verdict == VERDICT_PASS) {
+    if (!row->is_unknown && absences->leaves_weak_node && is_clean(result)) {
         set_unknown(result, row);
         snprintf(row->why, sizeof(row->why),
                  "the estimate may be too low: a node could not take over %lld s after its return. "
@@ -327,7 +332,7 @@ static void doubt_durability(const struct episodes *episodes, struct run_result 
     static const char check[] = "no-lost-acked-write";
     char label[EPISODE_LABEL_SIZE];
     const bool is_early = early_returns_name_loss(episodes, label);
-    if (result->verdict == VERDICT_PASS && spec_has_check(&episodes->spec, check) &&
+    if (is_clean(result) && spec_has_check(&episodes->spec, check) &&
         !episodes->spec.fleet.episodes.tolerates_loss &&
         (is_early || hidden_losses_name(episodes, label)) &&
         result->checks.count < RESULT_CHECKS_MAX) {
@@ -527,9 +532,6 @@ static void adopt_violations(const struct run_result *from, const struct result_
         }
         blame_episode(result, own, row, result->episodes.count); /* its row is added next */
         result_mark_violated(result);
-        if (!own->is_known) {
-            run_verdict_worsen(result, VERDICT_FAIL, own->check);
-        }
     }
 }
 
@@ -736,6 +738,7 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
     if (!session.is_unsteady) { /* else nothing shows a recovery, and a doubt says so */
         judge_all(&session, result);
     }
+    run_verdict_decide(result);
     if (episodes->is_incomplete) { /* an episode with a longer outage is missing */
         result_set_error(result, seed, episodes->error);
     }

@@ -6,60 +6,34 @@
  * compared with the time before the faults, and then with one run without faults that all seeds
  * share.
  *
- * 1. The suspect run is repeated for at least twice as long, with steady loads and no further
- *    fault. It is extended to the least time for a recovery, and further while its backlog drains.
- *    If it recovers, the recovery was only slow.
- * 2. It is repeated at that length without the temporary trouble. If that run suffers too, a
- *    lasting fault can explain the harm, and the verdict stays. Without such a fault, the load is
- *    untested.
- * 3. Otherwise the run fails. The other arms of a recovery test, with a tenth of the load as the
- *    mitigation, tell whether the failure is metastable.
+ * A suspect run gets the arms of a recovery test, with a tenth of the load as the mitigation. If it
+ * recovers there, it was only slow. If the run without the temporary trouble suffers too, a lasting
+ * fault can explain the harm, and otherwise the load is untested. In all other cases, it fails.
  *
  * Example: after a partition, a replica reconnects every 2 s until the end of the run. It still
  * does so in the longer run, but not after 40 s of less load. The seed fails as `metastable`. */
 #include "sim/worker/run/diagnosis.h"
 
-#include "analysis/metastability/arm_plan.h"
 #include "analysis/metastability/arm_spec.h"
-#include "analysis/metastability/loop_rule.h"
+#include "analysis/metastability/feedback.h"
+#include "analysis/metastability/loop_cause.h"
 #include "analysis/metastability/metastability.h"
-#include "analysis/metastability/trigger.h"
 #include "analysis/metastability/work_summary.h"
 #include "analysis/outcome/asked.h"
-#include "analysis/recovery/recovery_review.h"
-#include "analysis/recovery/recovery_rule.h"
+#include "analysis/recovery/failure_cause.h"
+#include "analysis/recovery/loop_rule.h"
 #include "analysis/run/fact.h"
 #include "analysis/run/run_verdict.h"
-#include "sim/base/order.h"
 #include "sim/host/program/work.h"
-#include "sim/spec/fault_background.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/load_shape.h"
 #include "sim/spec/part.h"
 #include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"
+#include "sim/worker/computation_export.h"
 #include "sim/worker/run/control/replica_reference.h"
+#include "sim/worker/run/limit_note.h"
 #include "sim/worker/run/observations.h"
-
-#include <stdlib.h>
-
-/* The runs without the trigger keep the scenario's lasting faults, unless it has no others. */
-struct run_spec *diagnosis_derive(const struct run_spec *spec, struct arena *arena)
-{
-    ASSERT(part_has_diagnosis(spec));
-    struct run_spec *test = arena_memdup(arena, spec, sizeof(*spec));
-    test->faults = arena_memdup(arena, spec->faults, spec->fault_count * sizeof(*spec->faults));
-    test->loads = arena_memdup(arena, spec->loads, spec->load_count * sizeof(*spec->loads));
-    test->metastability.is_asked = true;
-    test->metastability.is_implied = true;
-    spec_mark_rises(test, false);
-    spec_mark_triggers(test);
-    for (uint32_t i = 0; i < test->fault_count && spec_has_temporary_trouble(spec); i++) {
-        struct spec_fault *fault = &test->faults[i];
-        fault->is_trigger &= fault->mixed != NULL || spec_fault_is_temporary(spec, fault);
-    }
-    return test;
-}
 
 /* ------------------------------------------------------------------------------------ suspicion */
 
@@ -110,7 +84,7 @@ static bool has_extra_work(const struct control_subject *subject, const struct f
     if (!loop_rule_suspects(&result->work, ARM_TRIGGER)) {
         return false;
     }
-    result_remove_arm(result, ARM_CONTROL);
+    result_remove_work(result, ARM_CONTROL);
     replica_reference_add_work(subject->runner, &subject->cell->spec, &result->work);
     return loop_rule_suspects(&result->work, ARM_TRIGGER);
 }
@@ -146,132 +120,6 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
 
 /* ----------------------------------------------------------------------------------------- arms */
 
-struct diagnosis {
-    const struct seed_request *request;
-    struct run_spec *test;
-    arms_run_fn *run;
-    void *context;
-    struct arena arena;
-    struct arms arms;
-    struct run_result doubled;
-    bool knows_usual_work;
-};
-
-static bool is_cut(const struct diagnosis *diagnosis)
-{
-    return diagnosis->doubled.is_cut || diagnosis->doubled.verdict == VERDICT_ERROR;
-}
-
-/* The rule does not count a late success as a failure, so most requests must also be in time. A
- * busy system that has recovered may end in a burst, as long as it keeps pace with its load. */
-static bool is_served(const struct diagnosis *diagnosis)
-{
-    const struct run_result *doubled = &diagnosis->doubled;
-    const struct run_spec *test = diagnosis->test;
-    return !is_cut(diagnosis) && doubled->lag.state == RECOVERY_IN_TIME &&
-           (2 * metastability_final_millionths(test, doubled) >= part_kept_millionths(test) ||
-            (metastability_is_draining(test, doubled) &&
-             metastability_recovery_ns(test, doubled) >= 0));
-}
-
-static void run_doubled(struct diagnosis *diagnosis, int64_t until_ns)
-{
-    struct run_spec *longer = arena_alloc(&diagnosis->arena, sizeof(*longer));
-    diagnosis->test->metastability.doubled_ns = (until_ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
-    metastability_derive(diagnosis->test, ARM_DOUBLED, &diagnosis->arena, longer);
-    diagnosis->run(diagnosis->context, ARM_DOUBLED, longer, &diagnosis->doubled);
-}
-
-/* Runs the control arm for as long as the doubled arm. A system that always loses some requests
- * need not lose fewer after the trouble. False: that arm shows no recovery, because it is
- * overloaded or blocked too. */
-static bool has_healthy_control(struct diagnosis *diagnosis)
-{
-    struct spec_metastability *asked = &diagnosis->test->metastability;
-    struct arms *arms = &diagnosis->arms;
-    asked->ratio_millionths = diagnosis->request->cell->spec.metastability.ratio_millionths;
-    asked->control_ns = asked->doubled_ns;
-    arms_begin(arms, diagnosis->test, diagnosis->request->seed, diagnosis->run, diagnosis->context);
-    const int64_t usual = metastability_final_millionths(diagnosis->test, arms->control);
-    asked->ratio_millionths = asked->ratio_millionths * usual / UNITS_RATIO_ONE;
-    return arms->control->is_cut || 2 * usual >= UNITS_RATIO_ONE ||
-           metastability_is_draining(diagnosis->test, arms->control);
-}
-
-/* The system also fails without the temporary trouble. It must not pass for that reason. */
-static void doubt_unless_changed(const struct diagnosis *diagnosis, struct run_result *result)
-{
-    if (!recovery_has_lasting_fault(&diagnosis->request->cell->spec)) {
-        observations_doubt_recovery(diagnosis->test, result);
-    }
-}
-
-static void await_recovery(struct diagnosis *diagnosis)
-{
-    int64_t until_ns = 0;
-    while (!is_served(diagnosis) && !is_cut(diagnosis) &&
-           (until_ns = arm_plan_patience_ns(diagnosis->test, &diagnosis->doubled)) > 0) {
-        run_doubled(diagnosis, until_ns);
-    }
-}
-
-static bool has_loop_signs(const struct diagnosis *diagnosis, struct run_result *result)
-{
-    metastability_add_work(ARM_DOUBLED, &diagnosis->doubled, result);
-    return loop_rule_stuck_replica(&result->work, ARM_DOUBLED) != NULL ||
-           (diagnosis->knows_usual_work && loop_rule_has_large_work(&result->work));
-}
-
-static void take(struct vec *from, struct vec *to)
-{
-    vec_clear(to);
-    vec_append_all(to, from->items, from->count);
-}
-
-/* A run that has failed a check of recovery keeps that as its only failure. A passing run may not
- * have kept its time series. */
-static void adopt(struct run_result *proof, struct result_violation violation,
-                  struct run_result *result)
-{
-    if (result->violations.count == 0) {
-        vec_append(&result->violations, &violation);
-        result_check_row(result, violation.check)->comparisons = 1;
-        result_mark_violated(result);
-    }
-    if (violation.is_known) {
-        return;
-    }
-    run_verdict_worsen(result, VERDICT_FAIL, violation.check);
-    result->metastability = proof->metastability;
-    result->is_metastable = proof->is_metastable;
-    result->lag = proof->lag;
-    take(&proof->arms, &result->arms);
-    take(&proof->arm_windows, &result->arm_windows);
-    take(&proof->work, &result->work);
-    take(&proof->windows, &result->windows);
-    take(&proof->gauges, &result->gauges);
-    take(&proof->gauge_windows, &result->gauge_windows);
-    for (uint32_t i = 0; i < proof->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&proof->metrics, i);
-        if (text_glob("metastability.*", metric->name)) {
-            result_add_metric(result, metric->name, metric->value);
-        }
-    }
-}
-
-static void take_recovery(const struct diagnosis *diagnosis, const struct run_result *doubled,
-                          int64_t recovery_ns, struct run_result *result)
-{
-    observations_clear_outages(diagnosis->test, doubled, result);
-    if (result->recovery_ns < 0 && recovery_ns >= 0) {
-        result->recovery_ns = recovery_ns;
-        const bool has_outlasted_run = trigger_of(diagnosis->test, result).end_ns + recovery_ns >
-                                       load_shape_steady_until_ns(diagnosis->test);
-        fact_set(result, FACT_SLOW_RECOVERY, "",
-                 has_outlasted_run && recovery_ns >= VERDICT_LONG_GRACE_NS ? 1 : 0);
-    }
-}
-
 /* The mix draws only faults that the system must tolerate. */
 static bool has_lasting_change(const struct run_spec *spec, const struct run_result *result)
 {
@@ -286,113 +134,127 @@ static bool has_lasting_change(const struct run_spec *spec, const struct run_res
 
 /* Extra work or a lagging replica fails a run only as a proven loop, or as a replica that stays
  * behind. A lasting change may explain any failure that the mitigation does not end. */
-static bool is_failure(const struct diagnosis *diagnosis, const struct run_result *proof,
-                       const struct run_result *result)
+static bool may_fail(const struct run_spec *spec, const struct diagnosis *diagnosis,
+                     const struct run_result *result)
 {
-    const struct run_spec *spec = &diagnosis->request->cell->spec;
-    if (proof->violations.count == 0 || proof->metastability == METASTABILITY_UNSTABLE) {
+    if (diagnosis->label == METASTABILITY_UNSTABLE ||
+        diagnosis->arms[ARM_CONTROL].outcome != ARM_HELD) {
         return false;
     }
-    if (is_served(diagnosis)) {
-        return proof->lag.hidden > RESULT_HIDDEN_HARMLESS;
+    if (diagnosis->time_ns >= 0) {
+        return diagnosis->lag.hidden > RESULT_HIDDEN_HARMLESS;
     }
-    return proof->is_metastable ||
-           (fault_span_is_followed(spec, result) && !has_lasting_change(spec, result));
+    return !result->has_allowed_harm &&
+           (diagnosis->label == METASTABILITY_METASTABLE ||
+            (fault_span_is_followed(spec, result) && !has_lasting_change(spec, result)));
 }
 
-/* The trigger arm is repeated for its time series alone. */
-static void prove(struct diagnosis *diagnosis, struct run_result *result)
+/* See feedback.h for `control`. */
+static void explain(const struct run_spec *test, const struct run_result *control,
+                    struct run_result *result)
 {
-    const struct run_spec *test = diagnosis->test;
-    const struct run_result *control = diagnosis->arms.control;
-    struct run_spec *trigger =
-        arena_memdup(&diagnosis->arena, &diagnosis->request->cell->spec, sizeof(*trigger));
-    struct run_result proof;
-    trigger->metastability.is_implied = true;
-    result_init(&proof);
-    diagnosis->run(diagnosis->context, ARM_TRIGGER, trigger, &proof);
-    vec_clear(&proof.violations);
-    proof.digest = result->digest;
-    proof.is_suspect = true;
-    diagnosis->arms.doubled = &diagnosis->doubled;
-    arms_complete(&diagnosis->arms, test, &proof, diagnosis->run, diagnosis->context);
-    if (is_failure(diagnosis, &proof, result)) {
-        struct result_violation violation = *result_first_violation(&proof);
-        violation.time_ns = trigger->limit_ns;
-        violation.is_known = judge_knows(diagnosis->request->runner->judge, &violation);
+    metastability_add_metrics(test, result);
+    loop_cause_add(test, feedback_measure(test, control, result), result);
+}
+
+/* A run that has failed a check of recovery keeps that as its only failure. Only a new failure
+ * keeps its arms. False: they show none. */
+static bool add_failure(const struct seed_request *request, const struct branches *branches,
+                        const struct diagnosis *diagnosis, struct run_result *result)
+{
+    const struct run_spec *test = branches->arms.of[ARM_TRIGGER].spec;
+    struct result_violation violation;
+    metastability_add_arms(&branches->arms, diagnosis, result);
+    const bool has_failed = metastability_violation(test, result, &violation);
+    if (has_failed) {
+        violation.time_ns = test->limit_ns;
+        violation.is_known = judge_knows(request->runner->judge, &violation);
         observations_clear_outages(test, NULL, result);
-        adopt(&proof, violation, result);
-        arms_explain(test, control, result);
-    } else if (!is_served(diagnosis) && proof.metastability == METASTABILITY_STABLE) {
-        /* Only the longest run has recovered. It was the last one. */
-        take_recovery(diagnosis, &diagnosis->arms.result, metastability_outcome(&proof)->after_ns,
-                      result);
-    } else if (!is_served(diagnosis) && proof.metastability == METASTABILITY_UNSTABLE) {
-        doubt_unless_changed(diagnosis, result);
-    } else if (!is_served(diagnosis)) {
-        observations_doubt_recovery(test, result);
     }
-    result_release(&proof);
+    if (has_failed && result->violations.count == 0) {
+        vec_append(&result->violations, &violation);
+        result_check_row(result, violation.check)->comparisons = 1;
+        result_mark_violated(result);
+    }
+    if (has_failed && !violation.is_known) {
+        explain(test, branches->arms.of[ARM_CONTROL].run, result);
+    } else {
+        vec_clear(&result->arms);
+        vec_clear(&result->arm_windows);
+        result->metastability = METASTABILITY_NONE;
+        result->is_metastable = false;
+    }
+    return has_failed;
 }
 
-static void diagnose(struct diagnosis *diagnosis, struct run_result *result)
+static void take_recovery(const struct branches *branches, int64_t time_ns,
+                          struct run_result *result)
 {
-    const struct run_spec *test = diagnosis->test;
-    /* A harm that outlasts the run or fails a check will probably need the probe arm. A doubled arm
-     * that is shorter than that one would have to be repeated. */
-    const bool needs_probe =
-        result->suspect_until_ns > test->limit_ns || result->violations.count > 0;
-    run_doubled(diagnosis, max_i64(result->suspect_until_ns + VERDICT_STABLE_NS,
-                                   needs_probe ? arm_spec_limit_ns(test, ARM_PROBE) : 0));
-    await_recovery(diagnosis);
-    if (is_served(diagnosis)) {
-        take_recovery(diagnosis, &diagnosis->doubled,
-                      metastability_recovery_ns(test, &diagnosis->doubled), result);
+    const struct run_spec *test = branches->arms.of[ARM_TRIGGER].spec;
+    observations_clear_outages(test, branches->arms.of[ARM_DOUBLED].run, result);
+    if (result->recovery_ns < 0) {
+        result->recovery_ns = time_ns;
+        const bool has_outlasted_run =
+            fault_span_of_trigger(test, result).end_ns + time_ns > load_shape_steady_until_ns(test);
+        fact_set(result, FACT_SLOW_RECOVERY, "",
+                 has_outlasted_run && time_ns >= VERDICT_LONG_GRACE_NS ? 1 : 0);
+    }
+}
+
+static void diagnose(const struct seed_request *request, struct branches *branches,
+                     struct run_result *result)
+{
+    const struct run_spec *spec = &request->cell->spec;
+    const struct run_spec *test = arm_spec_imply(spec, &branches->arena);
+    const struct diagnosis diagnosis = branches_decide(branches, test, result);
+    if (diagnosis.time_ns >= 0) {
+        take_recovery(branches, diagnosis.time_ns, result);
     }
     if (is_allowed(result)) {
         return; /* only its recovery time was in question */
     }
-    const bool needs_control = !is_served(diagnosis) && !is_cut(diagnosis);
-    if (needs_control && !has_healthy_control(diagnosis)) {
-        doubt_unless_changed(diagnosis, result);
-        return;
-    }
-    /* The arms cannot tell a harm that the scenario allows from the others. */
-    if (is_cut(diagnosis) || (result->has_allowed_harm && !is_served(diagnosis))) {
+    const bool has_failed =
+        may_fail(spec, &diagnosis, result) && add_failure(request, branches, &diagnosis, result);
+    const bool is_excused =
+        diagnosis.label == METASTABILITY_UNSTABLE && recovery_has_lasting_fault(spec);
+    if (!has_failed && !is_excused && diagnosis.time_ns < 0) {
         observations_doubt_recovery(test, result);
-        return;
-    }
-    if (needs_control || (has_loop_signs(diagnosis, result) && has_healthy_control(diagnosis))) {
-        prove(diagnosis, result);
     }
 }
 
-void diagnosis_run(const struct seed_request *request, struct run_result *result, arms_run_fn *run,
-                   void *context)
+static void test_recovery(const struct run_spec *test, struct branches *branches,
+                          struct run_result *result)
 {
-    if (!result->is_suspect) {
-        return;
+    const struct diagnosis diagnosis = branches_decide(branches, test, result);
+    for (enum run_arm arm = ARM_CONTROL; arm < ARM_COUNT; arm++) {
+        const struct run_result *run = branches->arms.of[arm].run;
+        if (run != NULL) {
+            limit_note_adopt_of_arm(test, run, diagnosis.arms[arm].outcome == ARM_CUT, result);
+            computation_adopt(run, result);
+        }
     }
+    if (diagnosis.label == METASTABILITY_STABLE && result_first_violation(result) == NULL &&
+        diagnosis.time_ns <= test->metastability.within_ns) {
+        failure_cause_remove(result); /* the run itself was too short to show the recovery */
+    }
+    metastability_add_arms(&branches->arms, &diagnosis, result);
+    metastability_add_check(test, result);
+    explain(test, NULL, result);
+}
+
+void diagnosis_run(const struct seed_request *request, struct branches *branches,
+                   struct run_result *result)
+{
     struct runner *runner = request->runner;
-    struct diagnosis *diagnosis = malloc(sizeof(*diagnosis));
-    ASSERT(diagnosis != NULL);
-    *diagnosis = (struct diagnosis){.request = request,
-                                    .run = run,
-                                    .context = context,
-                                    .knows_usual_work =
-                                        request->cell->spec.mix != NULL && result->work.count > 0};
-    arena_init(&diagnosis->arena);
-    arms_init(&diagnosis->arms);
-    result_init(&diagnosis->doubled);
-    diagnosis->test = diagnosis_derive(&request->cell->spec, &diagnosis->arena);
-    const enum cpu_purpose purpose = runner_count(runner, CPU_CONTROLS);
     judge_keep_windows(runner->judge, JUDGE_WINDOWS_ALL);
-    diagnose(diagnosis, result);
+    if (request->cell->spec.metastability.is_asked) {
+        test_recovery(&request->cell->spec, branches, result);
+    } else {
+        const enum cpu_purpose purpose = runner_count(runner, CPU_CONTROLS);
+        diagnose(request, branches, result);
+        runner_charge(runner, purpose);
+    }
     vec_clear(&result->work);
-    world_stop(runner->world); /* it refers to the last arm's spec */
-    runner_charge(runner, purpose);
-    result_release(&diagnosis->doubled);
-    arms_release(&diagnosis->arms);
-    arena_release(&diagnosis->arena);
-    free(diagnosis);
+    vec_clear(&result->flows);
+    run_verdict_decide(result);
 }

@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Decides whether a suspect run recovers, and else why not, although its scenario has no recovery
- * test (diagnosis.c). */
+ * Gives a run its arms, if its scenario has a recovery test or the run is suspect (diagnosis.c). */
 #ifndef SQUALL_SIM_DIAGNOSIS_H
 #define SQUALL_SIM_DIAGNOSIS_H
 
-#include "sim/worker/run/arms.h"
+#include "sim/worker/run/branches.h"
 #include "sim/worker/run/control/controls.h"
 
-/* The recovery test of a scenario for which part_has_diagnosis holds. */
-struct run_spec *diagnosis_derive(const struct run_spec *spec, struct arena *arena);
 /* Decides `is_suspect` of the result, whose run the world must still hold. */
 void diagnosis_suspect(const struct control_subject *subject, struct run_result *result);
-/* Runs the arms of a suspect result, in the runner's world. The result keeps them only if they
- * prove a failure. */
-void diagnosis_run(const struct seed_request *request, struct run_result *result, arms_run_fn *run,
-                   void *context);
+/* Runs the arms, in the runner's world. `branches` must have been reset for this seed. A suspect
+ * result keeps them only if they prove a failure. */
+void diagnosis_run(const struct seed_request *request, struct branches *branches,
+                   struct run_result *result);
+
+static inline bool diagnosis_is_needed(const struct run_spec *spec, const struct run_result *result)
+{
+    return spec->metastability.is_asked || result->is_suspect;
+}
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "analysis/recovery/storm.h"
 #include "analysis/run/fact.h"
+#include "analysis/run/own_limits.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/units.h"
 #include "sim/client/load.h"
@@ -333,6 +334,21 @@ void limit_note_adopt(const struct run_result *from, struct run_result *result)
     for (uint32_t i = 0; from != result && i < from->notes.count; i++) {
         const struct result_note *note = vec_at(&from->notes, i);
         if (reach_of(note->kind) >= REACH_CUT) {
+            result_add_note(result, note);
+        }
+    }
+}
+
+/* A trigger that restarts a node can hide a leak, which the other arms then show. */
+void limit_note_adopt_of_arm(const struct run_spec *spec, const struct run_result *arm, bool is_cut,
+                             struct run_result *result)
+{
+    for (uint32_t i = 0; i < arm->notes.count; i++) {
+        const struct result_note *note = vec_at(&arm->notes, i);
+        const bool explains_cut = is_cut && own_limits_effect_of(spec, note_kind_name(note->kind),
+                                                                 note->subject) != OWN_LIMITS_NONE;
+        if (explains_cut || reach_of(note->kind) >= REACH_CUT ||
+            note->kind == interference_note(INTERFERENCE_EXCEEDED_MEMORY)) {
             result_add_note(result, note);
         }
     }

@@ -28,6 +28,9 @@ void limit_note_discard(const struct world *world, struct run_result *result);
 void limit_note_void(struct run_result *result, enum interference_kind cause);
 /* Copies the notes whose reach is at least REACH_CUT from another run of the same seed. */
 void limit_note_adopt(const struct run_result *from, struct run_result *result);
+/* The same for an arm, with the limits that have left it without an outcome. */
+void limit_note_adopt_of_arm(const struct run_spec *spec, const struct run_result *arm, bool is_cut,
+                             struct run_result *result);
 /* The result of a run whose worker was killed for its CPU time, although it ran only squall's code.
  */
 void limit_note_set_killed(struct run_result *result, const struct run_spec *spec, uint64_t seed);

@@ -17,6 +17,7 @@
 #include "sim/host/program/templates.h"
 #include "sim/host/traffic/reached.h"
 #include "sim/spec/load_shape.h"
+#include "sim/worker/run/control/reference_run.h"
 
 #include <stdio.h>
 
@@ -100,7 +101,10 @@ static void add_note(void *context, enum part_kind kind, const char *name, const
 {
     const struct noting *noting = context;
     const uint32_t note_kind = interference_note(part_interference(kind));
-    if (has_stopped_calls && !has_note(noting->notes, note_kind, name)) {
+    if (has_note(noting->notes, note_kind, name)) {
+        return;
+    }
+    if (has_stopped_calls) {
         fact_set(noting->result, FACT_STOPPED_CALLS, name, 1);
     }
     notes_add(noting->notes, note_kind, SQ_NODE_NONE, name, text);
@@ -121,7 +125,8 @@ static void observe_recovery(struct world *world, struct run_result *result)
     recovery_unchecked_review(&run, result);
 }
 
-void observations_export(struct world *world, struct run_result *result)
+void observations_export(struct world *world, struct reference_run *reference,
+                         struct run_result *result)
 {
     const struct part_observer observer = {observe, result};
     for (uint32_t i = 0; i < world->load_count && part_has_user_code(world->spec); i++) {
@@ -136,7 +141,9 @@ void observations_export(struct world *world, struct run_result *result)
         reached_observe(traffic_reached(world), &observer);
         templates_observe(world, &observer);
     }
-    observe_recovery(world, result);
+    do {
+        observe_recovery(world, result);
+    } while (reference_run_continue(reference));
     inconclusive_review(world->spec, &world->flows, result);
 }
 

@@ -6,12 +6,14 @@
 
 #include "sim/spec/part.h"
 
+struct reference_run;
 struct run_result;
 struct world;
 
 /* Adds the observations to the result's metrics, including what the run has left broken. `result`
  * must have its verdict and its hops. */
-void observations_export(struct world *world, struct run_result *result);
+void observations_export(struct world *world, struct reference_run *reference,
+                         struct run_result *result);
 
 /* A diagnosis has decided what the run could only note: the outages of the loads that its arms
  * continue. Those that the `longer` run has too stay, unless it is NULL. */

@@ -4,7 +4,6 @@
  * instant and the command that repeats it. */
 #include "sim/worker/run/runner.h"
 
-#include "analysis/metastability/trigger.h"
 #include "analysis/metastability/work_summary.h"
 #include "sim/base/order.h"
 #include "sim/host/program/startup.h"
@@ -392,7 +391,7 @@ static void add_work(const struct world *world, struct run_result *result)
 {
     const struct run_spec *spec = world->spec;
     if (world->work != NULL && spec->metastability.is_asked) {
-        const int64_t since_ns = max_i64(trigger_of(spec, result).end_ns,
+        const int64_t since_ns = max_i64(fault_span_of_trigger(spec, result).end_ns,
                                          max_i64(spec->warmup_ns, spec->relief.until_ns));
         work_summary_add(work_series_of(world), (struct fault_gap){since_ns, world->limit_ns},
                          ARM_TRIGGER, &result->work);
@@ -424,13 +423,19 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
         .start_ns = startup_duration_ns(world),
         .has_lost_program = limit_note_has_lost_program(world),
     };
+    do {
+        judge_request_branches(runner->judge, &end);
+    } while (reference_run_continue(reference));
     judge_finish(runner->judge, &end, result);
+    while (reference_run_continue(reference)) {
+        judge_recovery_time(runner->judge, &world->flows, result);
+    }
     result->programs_cpu_ns = world->programs_cpu_ns;
     result->boot_cpu_ns = world->boot_cpu_ns;
     result->seed = world->own_seed; /* runner_set_seed may have changed it since judge_begin */
     add_calls(world, result);
     usage_export(world, result);
-    observations_export(world, result);
+    observations_export(world, reference, result);
     add_notes(world, result);
     cause_export(runner, result);
     reference_run_free(reference);

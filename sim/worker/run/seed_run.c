@@ -3,9 +3,10 @@
 
 #include "sim/base/base.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/run/arms.h"
 #include "sim/worker/run/diagnosis.h"
 #include "sim/worker/run/repetition.h"
+
+#include <stdlib.h>
 
 void seed_run(const struct seed_request *request, struct seed_options options,
               struct run_result *result)
@@ -34,10 +35,10 @@ void seed_run_end(const struct seed_request *request, struct seed_options option
     const bool has_arms = options.extent == SEED_FINAL && scenario->metastability.is_asked;
     /* The runs of an availability estimate are measurements. */
     const bool has_controls = options.extent != SEED_WITHOUT_CONTROLS && !scenario->fleet.is_asked;
-    if (has_arms) {
-        judge_keep_windows(runner->judge, JUDGE_WINDOWS_ALL);
-    }
     runner_finish(runner, options.cpu_ns, result);
+    if (runner->world->spec->metastability.is_asked && !result->is_cut) {
+        branches_keep(runner, result);
+    }
     if (options.on_judged != NULL) {
         options.on_judged(options.context, result);
     }
@@ -45,6 +46,9 @@ void seed_run_end(const struct seed_request *request, struct seed_options option
         const struct control_subject subject = {runner, request->cell, result, options.retest,
                                                 options.context};
         diagnosis_suspect(&subject, result);
+        if (result->is_suspect) {
+            branches_keep(runner, result);
+        }
         controls_apply(&subject, result);
         repetition_apply(&subject, options.repeat, result);
     }
@@ -52,31 +56,46 @@ void seed_run_end(const struct seed_request *request, struct seed_options option
     /* The story of a failure needs its run, and the arms would not change that failure. */
     const bool may_yet_fail = result->is_suspect && result->violations.count == 0;
     if (has_arms || (options.extent == SEED_FINAL && may_yet_fail)) {
-        seed_run_add_arms(request, result);
+        seed_run_add_arms(request, NULL, result);
     }
 }
 
-static void run_arm(void *context, enum run_arm arm, const struct run_spec *spec,
-                    struct run_result *result)
+struct arms_run {
+    struct seed_request request;
+    struct branches branches;
+    struct run_spec spec;
+    seed_progress_fn *on_arm;
+};
+
+static void run_arm(void *context, struct run_result *result)
 {
-    struct seed_request *request = context;
-    request->spec = spec;
-    runner_begin(request);
-    if (arm != ARM_TRIGGER) {
-        judge_series_only(request->runner->judge);
-    }
-    world_run(request->runner->world, INT64_MAX, UINT64_MAX);
-    runner_finish(request->runner, 0, result);
+    struct arms_run *run = context;
+    struct runner *runner = run->request.runner;
+    world_stop(runner->world); /* it may refer to the spec */
+    run->spec = *run->branches.spec;
+    runner_begin(&run->request);
+    judge_series_only(runner->judge);
+    do {
+        if (run->on_arm != NULL) {
+            run->on_arm(run->branches.arm, run->spec.limit_ns);
+        }
+    } while (branches_continue(&run->branches, runner, &run->spec));
+    world_run(runner->world, INT64_MAX, UINT64_MAX);
+    seed_run_end(&run->request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
 }
 
-void seed_run_add_arms(const struct seed_request *request, struct run_result *result)
+void seed_run_add_arms(const struct seed_request *request, seed_progress_fn *on_arm,
+                       struct run_result *result)
 {
-    ASSERT(request->cell->spec.metastability.is_asked || result->is_suspect);
-    struct seed_request of_arm = runner_request(request->runner, request->cell, request->seed);
-    diagnosis_run(request, result, run_arm, &of_arm);
-    struct arms arms;
-    arms_init(&arms);
-    arms_run(&arms, &request->cell->spec, result, run_arm, &of_arm);
-    world_stop(request->runner->world); /* it refers to the last arm's spec */
-    arms_release(&arms);
+    ASSERT(diagnosis_is_needed(&request->cell->spec, result));
+    struct arms_run *run = malloc(sizeof(*run));
+    ASSERT(run != NULL);
+    run->request = runner_request(request->runner, request->cell, request->seed);
+    run->request.spec = &run->spec;
+    run->on_arm = on_arm;
+    branches_init(&run->branches, run_arm, run);
+    diagnosis_run(request, &run->branches, result);
+    world_stop(request->runner->world);
+    branches_release(&run->branches);
+    free(run);
 }

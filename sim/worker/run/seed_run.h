@@ -7,7 +7,7 @@
  *   1. The checks judge the run. They may ask for a reference run.
  *   2. The controls test whether squall itself has caused the result (control/controls.def).
  *      If a known bug has spoiled the run, a repetition goes through both stages (repetition.h).
- *   3. The other arms decide a recovery test (arms.h). They replace the run in the world.
+ *   3. The other arms decide a recovery test (branches.h). They replace the run in the world.
  *      Any other run gets them if it may not have recovered (diagnosis.h). */
 #ifndef SQUALL_WORKER_SEED_RUN_H
 #define SQUALL_WORKER_SEED_RUN_H
@@ -44,7 +44,10 @@ void seed_run_begin(const struct seed_request *request);
 void seed_run_end(const struct seed_request *request, struct seed_options options,
                   struct run_result *result);
 
-/* Stage 3 alone. The judge must have kept all windows of the run. */
-void seed_run_add_arms(const struct seed_request *request, struct run_result *result);
+/* Hears that an arm begins, or continues, until that instant. */
+typedef void seed_progress_fn(enum run_arm arm, int64_t until_ns);
+/* Stage 3 alone. `on_arm` may be NULL. */
+void seed_run_add_arms(const struct seed_request *request, seed_progress_fn *on_arm,
+                       struct run_result *result);
 
 #endif

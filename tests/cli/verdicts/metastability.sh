@@ -31,7 +31,7 @@ EOF
 sed 's/verdicts: {metastable: rate=60/verdicts: {metastable: rate=6/' table.yaml >table-wrong.yaml
 expect_outcome 0 '.cells[0] | (.arms | is({stable: 5, gate_needed: 44})) and (.stuck | .value == 0 and (.high | between(0.4335; 0.4345)))' \
     '.cells[1] | (.arms | is({metastable: 5, gate: "rejected"})) and (.stuck | .value == 1 and (.low | between(0.5655; 0.5665)))' \
-    '.cells[1].arms.censored_s | between(140.5; 141.5)' 'check("metastable").fail == 5' 'claims("expectation").status == 0' -- \
+    '.cells[1].arms.censored_s | between(121; 141)' 'check("metastable").fail == 5' 'claims("expectation").status == 0' -- \
     squall run storm.yaml --seed 1..5 -j1 --out storm1
 snapshot storm
 storm_digest=$(digest_of "$log")

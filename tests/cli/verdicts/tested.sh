@@ -86,7 +86,7 @@ expect_outcome 1 "$(fails permanent)" -- restarted --set "$forgets" --set time.l
     --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: 1s, duration: 100ms}]'
 # Other requests hide it from the threshold.
 pages='system.options.command=[sh, -c, "touch a index.html; mkdir once || rm index.html; exec busybox httpd -f"]'
-expect_outcome 1 "$(fails did-not-recover)" -- restarted --set "$pages" --set load.users.rate=10/s \
+expect_outcome 1 "$(fails degraded)" -- restarted --set "$pages" --set load.users.rate=10/s \
     --set 'load.users.requests=[{path: /}, {path: /a}]' --set 'thresholds={success: ["rate > 10%"]}'
 # One user waits forever, and so has no failures.
 hangs='system.options.command=[sh, -c, "touch index.html; busybox httpd -f & sleep 1; kill -STOP $!; wait; sleep 99"]'

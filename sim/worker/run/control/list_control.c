@@ -5,7 +5,7 @@
  */
 #include "sim/worker/run/control/controls.h"
 
-#include "analysis/metastability/trigger.h"
+#include "analysis/metastability/arm_spec.h"
 #include "sim/client/load.h"
 #include "sim/client/session.h"
 #include "sim/client/workload.h"
@@ -43,7 +43,7 @@ static void repeat(const struct runner *runner, struct world *world, void *conte
 {
     struct control *control = context;
     struct run_spec *spec = arena_alloc(&runner->world->arena, sizeof(*spec));
-    trigger_leave_out(runner->world->spec, &runner->world->arena, spec);
+    arm_spec_leave_out(runner->world->spec, &runner->world->arena, spec);
     spec->check_count = runner->world->spec->check_count; /* they ask for the final reads */
     spec->outage = NULL;
     leave_out_restarts(spec, &runner->world->arena);

@@ -4,7 +4,7 @@
 #include "sim/worker/run/control/reference_run.h"
 
 #include "analysis/recovery/recovery_evident.h"
-#include "analysis/metastability/trigger.h"
+#include "analysis/metastability/arm_spec.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/core/request_flows.h"
@@ -18,14 +18,16 @@
 #include "sim/worker/run/control/control_run.h"
 #include "sim/worker/run/limit_note.h"
 
-/* What is known about the run, or about a longer one. Flows without items are incomplete. */
+/* Findings point into the flows of a branch, so those stay when a longer one replaces it. */
+struct kept_flows {
+    struct flows flows; /* without items, they are incomplete */
+    struct kept_flows *earlier;
+};
+
 struct reference_run {
     struct runner *runner;
-    const struct flows *own;
-    bool has_usual;
-    struct flows usual;
-    struct flows longer;
-    struct reference_run *next; /* of `longer`; NULL: not simulated yet */
+    struct flow_branches branches;
+    struct kept_flows *latest;
 };
 
 /* No fault starts after the time limit of the runner's own run. */
@@ -68,7 +70,7 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
 static void simulate_usual(struct runner *runner, int64_t until_ns, struct flows *flows)
 {
     struct run_spec spec;
-    trigger_leave_out(runner->world->spec, &runner->world->arena, &spec);
+    arm_spec_leave_out(runner->world->spec, &runner->world->arena, &spec);
     simulate(runner, spec, until_ns, flows);
 }
 
@@ -100,57 +102,41 @@ static void find_shared(struct runner *runner, int64_t until_ns, struct flows *f
     vec_release(&bytes);
 }
 
-static const struct flows *usual_flows(void *context)
+/* A longer run with measured CPU time would take another course. */
+static void serve(struct reference_run *reference, enum flow_branch branch, int64_t until_ns)
 {
-    struct reference_run *reference = context;
     struct runner *runner = reference->runner;
-    if (runner->cell == NULL) {
-        return reference->own; /* a control run already occupies the other world */
-    }
-    const struct run_spec *spec = runner->world->spec;
-    const int64_t until_ns = reference->own->until_ns;
-    struct flows *usual = &reference->usual;
-    if (!reference->has_usual) {
+    struct world *world = runner->world;
+    const struct run_spec *spec = world->spec;
+    struct kept_flows *kept = arena_alloc(&world->arena, sizeof(*kept));
+    struct flows *flows = &kept->flows;
+    kept->earlier = reference->latest;
+    reference->latest = kept;
+    flows_init(flows);
+    if (branch == FLOW_WITHOUT_TROUBLE) {
         const bool is_shared = spec_case_start_ns(spec) > 0 && spec->renewal.chance == 0 &&
                                !spec_measures_cpu(spec) && until_ns >= spec->limit_ns;
-        (is_shared ? find_shared : simulate_usual)(runner, until_ns, usual);
-        usual->until_ns = min_i64(usual->until_ns, until_ns);
-        reference->has_usual = true;
+        (is_shared ? find_shared : simulate_usual)(runner, until_ns, flows);
+    } else if (!spec_measures_cpu(spec) && world->limit_ns == spec->limit_ns) {
+        simulate(runner, *spec, until_ns, flows);
     }
-    return usual->count > 0 ? usual : NULL;
+    flows->seed = world->flows.seed;
+    flows->up_since_ns = world->flows.up_since_ns;
+    flows->branches = &reference->branches;
+    const bool is_usable = flows->count > 0 && flows->until_ns >= until_ns &&
+                           (branch == FLOW_WITHOUT_TROUBLE || flows_continue(flows, &world->flows));
+    reference->branches.longest[branch] = is_usable ? flows : reference->branches.longest[branch];
+    reference->branches.is_final[branch] = !is_usable;
 }
 
-static struct reference_run *attach(struct runner *runner, struct flows *flows);
-
-/* A run with measured CPU time would take another course. */
-static const struct flows *longer_flows(void *context, int64_t until_ns)
+bool reference_run_continue(struct reference_run *reference)
 {
-    struct reference_run *reference = context;
-    struct runner *runner = reference->runner;
-    const struct run_spec *spec = runner->world->spec;
-    if (reference->next == NULL) {
-        if (runner->cell != NULL && !spec_measures_cpu(spec) &&
-            runner->world->limit_ns == spec->limit_ns &&
-            until_ns - spec->limit_ns <= VERDICT_PATIENCE_NS) {
-            simulate(runner, *spec, until_ns, &reference->longer);
-        }
-        reference->longer.up_since_ns = reference->own->up_since_ns;
-        reference->next = attach(runner, &reference->longer);
+    const int64_t until_ns = reference->branches.wanted_ns;
+    reference->branches.wanted_ns = 0;
+    if (until_ns > 0) {
+        serve(reference, reference->branches.wanted, until_ns);
     }
-    return flows_continue(&reference->longer, reference->own) ? &reference->longer : NULL;
-}
-
-static struct reference_run *attach(struct runner *runner, struct flows *flows)
-{
-    struct reference_run *reference = arena_alloc(&runner->world->arena, sizeof(*reference));
-    *reference = (struct reference_run){.runner = runner, .own = flows};
-    flows_init(&reference->usual);
-    flows_init(&reference->longer);
-    flows->reference = usual_flows;
-    flows->longer = longer_flows;
-    flows->context = reference;
-    flows->seed = runner->world->own_seed;
-    return reference;
+    return until_ns > 0;
 }
 
 static void find_up_times(const struct world *world, int64_t *up_since_ns)
@@ -166,37 +152,47 @@ static void find_up_times(const struct world *world, int64_t *up_since_ns)
     }
 }
 
-bool reference_run_has_recovered(struct world *world, const int64_t span_ns[2])
+struct flows reference_run_flows(const struct world *world, int64_t until_ns, int64_t *up_since_ns)
 {
-    int64_t up_since_ns[NODE_SET_MAX];
     struct flows flows = world->flows;
     find_up_times(world, up_since_ns);
     flows.up_since_ns = up_since_ns;
-    flows.until_ns = world_now(world);
-    return recovery_is_evident(&(struct recovery_terms){.spec = world->spec,
-                                                        .flows = &flows,
-                                                        .start_ns = span_ns[0],
-                                                        .end_ns = span_ns[1],
-                                                        .ratio_millionths = UNITS_RATIO_ONE});
+    flows.node_count = world->node_count;
+    flows.until_ns = until_ns;
+    flows.seed = world->own_seed;
+    return flows;
 }
 
+bool reference_run_has_recovered(struct world *world, const int64_t span_ns[2])
+{
+    int64_t up_since_ns[NODE_SET_MAX];
+    const struct flows flows = reference_run_flows(world, world_now(world), up_since_ns);
+    const struct recovery_terms terms = recovery_terms_of_outage(
+        (struct recovery_terms){world->spec, &flows, .start_ns = span_ns[0], .end_ns = span_ns[1]});
+    return recovery_is_evident(&terms);
+}
+
+/* A control run already occupies the other world, so it is its own reference. */
 struct reference_run *reference_run_new(struct runner *runner)
 {
     struct world *world = runner->world;
-    int64_t *up_since_ns = arena_alloc_array(&world->arena, world->node_count, sizeof(int64_t));
-    find_up_times(world, up_since_ns);
-    world->flows.up_since_ns = up_since_ns;
-    world->flows.until_ns =
-        min_i64(world->limit_ns, world->end == WORLD_TIME_LIMIT ? INT64_MAX : world_now(world));
-    return attach(runner, &world->flows);
+    struct reference_run *reference = arena_alloc(&world->arena, sizeof(*reference));
+    const bool is_control = runner->cell == NULL;
+    world->flows = reference_run_flows(
+        world,
+        min_i64(world->limit_ns, world->end == WORLD_TIME_LIMIT ? INT64_MAX : world_now(world)),
+        arena_alloc_array(&world->arena, world->node_count, sizeof(int64_t)));
+    world->flows.branches = &reference->branches;
+    *reference = (struct reference_run){
+        runner, .branches = {.longest[FLOW_WITHOUT_TROUBLE] = is_control ? &world->flows : NULL,
+                             .is_final = {is_control, is_control}}};
+    return reference;
 }
 
 void reference_run_free(struct reference_run *reference)
 {
-    reference->runner->world->flows.reference = NULL;
-    reference->runner->world->flows.longer = NULL;
-    for (; reference != NULL; reference = reference->next) {
-        flows_release(&reference->usual);
-        flows_release(&reference->longer);
+    reference->runner->world->flows.branches = NULL;
+    for (struct kept_flows *kept = reference->latest; kept != NULL; kept = kept->earlier) {
+        flows_release(&kept->flows);
     }
 }

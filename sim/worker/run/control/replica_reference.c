@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/run/control/replica_reference.h"
 
-#include "analysis/metastability/trigger.h"
+#include "analysis/metastability/arm_spec.h"
 #include "analysis/metastability/work_summary.h"
 #include "sim/client/replica/replicas.h"
 #include "sim/fault/fault.h"
@@ -38,7 +38,7 @@ static void simulate(struct runner *runner, const struct run_spec *own, struct v
     for (uint32_t i = 0; i < own->group_count; i++) {
         declined[i].promise = SPEC_PROMISE_DECLINED;
     }
-    trigger_leave_out(own, arena, &spec);
+    arm_spec_leave_out(own, arena, &spec);
     spec.check_count = own->check_count; /* they may ask for the reads */
     spec.failovers = declined;
     spec.outage = NULL;

@@ -32,4 +32,18 @@ static inline void window_sum_add(struct window_sum *sum, const struct result_wi
     sum->judged_attempts += window->judged_attempts;
 }
 
+/* Of the windows that begin in [from_ns, until_ns). `windows` has struct result_window. */
+static inline struct window_sum window_sum_of(const struct vec *windows, int64_t from_ns,
+                                              int64_t until_ns)
+{
+    const struct result_window *all = windows->items;
+    struct window_sum sum = {0};
+    const int64_t length_ns = windows->count > 0 ? all[0].duration_ns : 1;
+    for (int64_t i = from_ns > 0 ? (from_ns + length_ns - 1) / length_ns : 0;
+         i < windows->count && all[i].t_ns < until_ns; i++) {
+        window_sum_add(&sum, &all[i]);
+    }
+    return sum;
+}
+
 #endif

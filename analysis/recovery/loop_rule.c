@@ -15,7 +15,7 @@
  * Example: n1 connects to n2 every 3 s, and no member reconnects without faults. After 20 s of less
  * load, none does, so this was a loop. If n1 had logged "n3 is unreachable" instead, less load
  * would not have ended that. */
-#include "analysis/metastability/loop_rule.h"
+#include "analysis/recovery/loop_rule.h"
 
 #include "sim/base/node_set.h"
 #include "sim/base/order.h"
