@@ -9,6 +9,7 @@
  * turns and the longest pause are both 5 s, so they come from a timer. */
 #include "analysis/recovery/call_pulse.h"
 
+#include "sim/base/map.h"
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 
@@ -104,6 +105,20 @@ int64_t call_pulse_least(const struct request_flow *hop, struct call_selection s
         least = min_i64(least, replies);
     }
     return least;
+}
+
+int64_t call_pulse_connections(const struct request_flow *hop, struct call_selection selection)
+{
+    struct map seen;
+    map_init(&seen);
+    for (const struct hop_call *call = NULL; (call = next_call(hop, &selection, call)) != NULL;) {
+        if (is_reply(call)) {
+            map_put(&seen, call->connection, 1);
+        }
+    }
+    const int64_t count = seen.count;
+    map_release(&seen);
+    return count;
 }
 
 /* The mean interval must be close to the longest one. */

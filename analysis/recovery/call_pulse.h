@@ -50,6 +50,8 @@ struct call_pulse call_pulse_of(const struct request_flow *hop, struct call_sele
  */
 int64_t call_pulse_least(const struct request_flow *hop, struct call_selection selection,
                          int64_t length_ns);
+/* The number of connections that got replies. */
+int64_t call_pulse_connections(const struct request_flow *hop, struct call_selection selection);
 /* True if the calls come at regular intervals. */
 bool call_pulse_is_timer(const struct call_pulse *pulse);
 

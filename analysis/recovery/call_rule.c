@@ -7,7 +7,8 @@
  * - Silence: no call has succeeded for at least 8 s, and for at least 3 times the longest pause in
  *   the reference. Keep-alives, such as a pool's pings, need not resume.
  * - Low rate: in the second half of the time after the faults, the rate is clearly below three
- *   quarters of the reference's lowest rate. This applies only if the loads have fixed rates.
+ *   quarters of the reference's lowest rate. Or a steady rate has fallen with the number of lasting
+ *   connections, as when 1 of 8 workers dies. This applies only if the loads have fixed rates.
  *
  * Suspect calls count as lost if too many are missing to be chance. A low rate must also have been
  * measured over at least 75 s. Calls that have only moved to another node or name are fine
@@ -189,6 +190,19 @@ static bool is_reduced(const struct call_question *question, struct recovery_cou
            missing * missing > deviations * deviations * count.judged;
 }
 
+/* True if fewer lasting connections make the calls, and have not taken over the others' share. */
+static bool has_lost_callers(const struct comparison *comparison, struct recovery_count count,
+                             struct call_selection reference)
+{
+    if (count.good * UNITS_RATIO_ONE >= count.judged * comparison->question->ratio_millionths) {
+        return false;
+    }
+    const int64_t own = call_pulse_connections(comparison->own, comparison->late);
+    const int64_t usual = call_pulse_connections(comparison->usual, reference);
+    return own < usual && count.judged >= VERDICT_FAILURES_MIN * usual &&
+           2 * count.good * usual < count.judged * (own + usual);
+}
+
 /* The quietest stretch without faults sets the standard, because a fault can shift a burst, and can
  * set back work that grows with the data. */
 static struct recovery_count count_replies(const struct comparison *comparison,
@@ -213,13 +227,21 @@ static enum call_state state_of_rate(const struct comparison *comparison)
 {
     const struct call_question *question = comparison->question;
     const struct recovery_count count = count_replies(comparison, comparison->late);
+    const bool is_long = length_of(comparison->late) >= VERDICT_WITHIN_NS;
+    /* In a short time, the quietest stretch may lack a whole turn of the callers. */
+    const int64_t usual = call_pulse_of(comparison->usual, comparison->late).replies;
+    const bool is_steady =
+        usual - count.judged <= usual / (is_long ? VERDICT_MILD_ONE_IN : VERDICT_CHANGE_ONE_IN);
+    const struct recovery_count due = {is_long ? count.judged : usual, count.good};
+    if (is_steady && has_lost_callers(comparison, due, comparison->late)) {
+        return is_long ? CALLS_LOST : CALLS_LACKING;
+    }
     if (!is_reduced(question, count, VERDICT_DEVIATIONS) ||
         !is_reduced(question, count_replies(comparison, second_half(comparison->late)), 0)) {
         return CALLS_FINE;
     }
     /* A caller that resumes within this time is no finding, so only a longer one is certain. */
-    const bool is_certain = length_of(comparison->late) >= VERDICT_WITHIN_NS &&
-                            is_reduced(question, count, INT64_C(2) * VERDICT_DEVIATIONS);
+    const bool is_certain = is_long && is_reduced(question, count, INT64_C(2) * VERDICT_DEVIATIONS);
     return is_certain ? CALLS_LOST : CALLS_LACKING;
 }
 
@@ -285,7 +307,8 @@ enum call_state call_rule_screen(const struct call_question *question)
                                          call_pulse_of(comparison.own, comparison.late).replies};
     const bool is_lacking =
         (before.busy_s > 1 && after.until_ns - own.last_ns >= unusual_ns(&before, start_ns)) ||
-        (has_rate(&comparison) && is_reduced(question, count, VERDICT_DEVIATIONS));
+        (has_rate(&comparison) && (is_reduced(question, count, VERDICT_DEVIATIONS) ||
+                                   has_lost_callers(&comparison, count, recent)));
     if ((!is_lacking && own.busy_s > 0) || call_has_new_value(question)) {
         return CALLS_FINE;
     }

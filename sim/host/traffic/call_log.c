@@ -39,8 +39,10 @@ static bool is_long_ago(const struct call_log *log, int64_t instant_ns)
 }
 
 /* A program does not open a connection just to keep it alive. */
-static uint32_t add(const struct call_log *log, struct call_words words, struct hop_call call)
+static uint32_t add(struct call_log *log, struct call_words words, struct hop_call call)
 {
+    log->connection = log->connection > 0 ? log->connection : 1 + hop_of(log)->calls.count;
+    call.connection = log->connection;
     call.at_ns = now_of(log);
     call.until_ns = call.reply == CALL_HELD ? FLOW_NEVER : call.at_ns;
     call.caller = (uint16_t)log->caller;
@@ -51,7 +53,7 @@ static uint32_t add(const struct call_log *log, struct call_words words, struct 
 
 /* --------------------------------------------------------------------------------------- holds */
 
-static uint32_t begin_hold(const struct call_log *log, const struct call_name *name)
+static uint32_t begin_hold(struct call_log *log, const struct call_name *name)
 {
     return add(log, (struct call_words){.name = name->text}, (struct hop_call){.reply = CALL_HELD});
 }
