@@ -2,7 +2,8 @@
  *
  * Reads the members of a store in rounds, until none lags. squall gives up when no member has
  * advanced for 75 s plus the longest delay of a member. A member advances when it returns a key for
- * the first time, or a newer value than before. After 20 minutes, the comparison is undecided.
+ * the first time, or a newer value than before. After 20 minutes, the comparison is undecided. A
+ * member that keeps receiving large packets may be loading a snapshot, so it gets all that time.
  *
  * The first round reads all keys from all members. So does the last one, on which a failure rests.
  * The others read only keys that differ, and end at the first batch that shows no change.
@@ -30,6 +31,8 @@ struct rounds {
     int64_t began_ns;
     int64_t round_ns; /* the start of this round */
     int64_t advanced_ns;
+    int64_t received_ns; /* the last sign that a lagging member gets large packets */
+    uint64_t bulk_bytes; /* that the lagging members have received */
     uint64_t fewest_differing;
     uint32_t next_key;
     uint32_t in_flight;
@@ -123,13 +126,21 @@ static int64_t patience_ns(const struct rounds *rounds)
     return VERDICT_WITHIN_NS + longest_delay_ns(rounds->store);
 }
 
+/* A round that begins at this time or later is the last one. */
+static int64_t due_ns_of(const struct rounds *rounds)
+{
+    const int64_t last_ns = rounds->began_ns + VERDICT_PATIENCE_NS - VERDICT_WITHIN_NS;
+    return max_i64(rounds->advanced_ns, min_i64(rounds->received_ns, last_ns)) +
+           patience_ns(rounds);
+}
+
 static void begin_round(void *context, struct sched_event *)
 {
     struct rounds *rounds = context;
     struct replica_store *store = rounds->store;
     rounds->round_ns = world_now(store->world);
-    rounds->is_whole = rounds->round_ns == rounds->began_ns ||
-                       rounds->round_ns - rounds->advanced_ns >= patience_ns(rounds);
+    rounds->is_whole =
+        rounds->round_ns == rounds->began_ns || rounds->round_ns >= due_ns_of(rounds);
     rounds->next_key = 0;
     rounds->has_changed = true;
     for (uint32_t i = 0; i < store->table.member_count; i++) {
@@ -191,6 +202,7 @@ static void end_round(struct rounds *rounds)
     struct replica_store *store = rounds->store;
     const int64_t now_ns = world_now(store->world);
     uint64_t differing = 0;
+    uint64_t bulk_bytes = 0;
     bool lags = false;
     find_proxies(store);
     replica_store_refresh(store);
@@ -198,6 +210,9 @@ static void end_round(struct rounds *rounds)
     for (uint32_t i = 0; i < store->table.member_count; i++) {
         const struct replica_member *member = &store->table.members[i];
         lags |= replica_lags(member);
+        bulk_bytes += replica_lags(member)
+                          ? services_peer(&store->world->nodes[member->node])->bulk_bytes
+                          : 0;
         differing +=
             member->state == REPLICA_UNREADABLE ? store->table.key_count : member->differing;
         rounds->has_lagged |=
@@ -211,12 +226,14 @@ static void end_round(struct rounds *rounds)
         return;
     }
     note_lags(rounds);
+    rounds->received_ns = bulk_bytes > rounds->bulk_bytes ? now_ns : rounds->received_ns;
+    rounds->bulk_bytes = bulk_bytes;
     if (differing < rounds->fewest_differing) { /* a deletion has no rank */
         rounds->fewest_differing = differing;
         rounds->advanced_ns = now_ns;
     }
     const int64_t waited_ns = now_ns - rounds->began_ns;
-    const int64_t due_ns = rounds->advanced_ns + patience_ns(rounds);
+    const int64_t due_ns = due_ns_of(rounds);
     if (!lags || rounds->round_ns >= due_ns ||
         waited_ns >= VERDICT_PATIENCE_NS + longest_delay_ns(store)) {
         finish(rounds, lags);

@@ -6,11 +6,14 @@
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/work.h"
 
+constexpr uint32_t BULK_BYTES = 1024;
+
 void peer_on_packet(const struct node *node, const struct packet *packet)
 {
     const sq_node from = packet->from;
     if (node->world->services != NULL && from != node->index && from < node->world->node_count) {
         services_peer(node)->packet_count++;
+        services_peer(node)->bulk_bytes += packet->size >= BULK_BYTES ? packet->size : 0;
         work_add(node, WORK_BYTES, &node->world->nodes[from], packet->size);
         node_set_add(&services_peer(node)->contacts, from);
         node_set_add(&services_peer(&node->world->nodes[from])->contacts, node->index);

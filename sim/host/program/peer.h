@@ -22,6 +22,7 @@ struct peer_settings {
 struct peer {
     struct node_set contacts; /* other nodes that have sent it a packet, or have received one */
     uint64_t packet_count;    /* that it has received from them */
+    uint64_t bulk_bytes;      /* in those packets that are too large for a heartbeat */
     bool has_followed;
     bool led_before_faults;
     bool is_sentinel;  /* a Redis Sentinel runs on it */
