@@ -47,6 +47,8 @@ const char *judging_group(struct judging *judging, const char *name);
 void judge_doubts(struct judging *judging);
 /* regression_waivers.c: follows judge_doubts. */
 void judge_regression(struct judging *judging);
+/* True if the doubt cannot make a regression test UNKNOWN. */
+bool regression_waives(const struct run_spec *spec, const struct interference *found);
 /* The entry of `accept` for a kind and its subject, as YAML. */
 const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject);
 /* Adds a line to the list "Tested", after those of the parts. The texts are copied. */

@@ -20,9 +20,9 @@ static bool is_listed(const struct spec_regression_names *names, const char *nam
 }
 
 /* Only a load shows that a system is alive. Without one, its checks and assertions must. */
-static bool is_waived_doubt(const struct run_spec *spec, const struct interference *found)
+bool regression_waives(const struct run_spec *spec, const struct interference *found)
 {
-    if (found->kind == INTERFERENCE_FAILED_COMMAND) {
+    if (found->kind == INTERFERENCE_FAILED_COMMAND || found->kind == INTERFERENCE_REJECTED_TELL) {
         return !spec_has_check(spec, found->subject) &&
                !is_listed(&spec->regression.faults, found->subject);
     }
@@ -69,7 +69,7 @@ void judge_regression(struct judging *judging)
     for (uint32_t i = 0; i < judging->doubts.count; i++) {
         const struct judging_doubt *doubt = vec_at(&judging->doubts, i);
         const struct run_spec *spec = judging->asked->cells[doubt->cell].spec;
-        if (spec->regression.is_asked && is_waived_doubt(spec, &doubt->found)) {
+        if (spec->regression.is_asked && regression_waives(spec, &doubt->found)) {
             waive(judging, vec_at(&judging->claims, doubt->claim));
         }
     }

@@ -14,12 +14,16 @@ static const struct {
 #undef CONTROL
 };
 
-static void apply(enum control_effect effect, const struct control_finding *finding,
-                  struct run_result *result)
+static void apply(const struct run_spec *spec, enum control_effect effect,
+                  const struct control_finding *finding, struct run_result *result)
 {
+    const char *word = note_kind_name(finding->note.kind);
     switch (effect) {
     case CONTROL_VOIDS_RUN:
-        limit_note_void(result, interference_find(note_kind_name(finding->note.kind)));
+        if (interference_reach_of(word) != REACH_VOID ||
+            !spec_accepts(spec, word, finding->note.subject)) {
+            limit_note_void(result, interference_find(word));
+        }
         result_add_note(result, &finding->note);
         break;
     case CONTROL_WITHDRAWS_CHECK:
@@ -45,7 +49,7 @@ void controls_apply(const struct control_subject *subject, struct run_result *re
         if (rows[i].ops->is_needed(subject)) {
             struct control_finding finding = {0};
             if (rows[i].ops->compare(subject, &finding)) {
-                apply(rows[i].effect, &finding, result);
+                apply(&subject->cell->spec, rows[i].effect, &finding, result);
             }
         }
     }

@@ -129,24 +129,27 @@ static void repeat(const struct runner *runner, struct world *world, void *resul
 }
 
 /* Do many faults wait for the programs' events, as most of the mix do? A control with another
- * timing then gets other faults, and only a large difference says anything. */
+ * timing then gets other faults, and only a large difference says anything. Measured CPU time
+ * changes the timing too. */
 static bool has_faults_by_timing(const struct run_spec *spec)
 {
-    bool has = spec->mix != NULL;
+    bool has = spec->mix != NULL || spec_measures_cpu(spec);
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         has |= spec->faults[i].when.is_repeated;
     }
     return has;
 }
 
+/* A failover that only one of them has can make a server unavailable, but only for a short time. */
 static bool differs_beyond_faults(const struct run_result *own, const struct run_result *control)
 {
     bool is_found =
         max_u64(own->ok, control->ok) > VERDICT_UNUSUAL_FACTOR * min_u64(own->ok, control->ok);
     for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
+        const uint64_t excused = i == SQ_E_UNAVAILABLE ? own->offered / VERDICT_MILD_ONE_IN : 0;
         is_found |= is_rejection(i) && !is_break(i) &&
                     min_u64(own->unanswered[i], control->unanswered[i]) == 0 &&
-                    own->unanswered[i] + control->unanswered[i] >= VERDICT_FAILURES_MIN;
+                    own->unanswered[i] + control->unanswered[i] >= VERDICT_FAILURES_MIN + excused;
     }
     return is_found;
 }
