@@ -170,3 +170,17 @@ bool certificate_find_invalid(const struct certificate_chain *chain, const char 
     }
     return false;
 }
+
+bool certificate_is_early(const char *line)
+{
+    static const char *const phrases[] = {"not yet valid", "NotYetValid", "NOT_YET_VALID",
+                                          "not valid yet", "NotValidYet", "not yet activated"};
+    const bool may_be = strstr(line, "ertificate") != nullptr || strstr(line, "CERT") != nullptr;
+    for (size_t i = 0; may_be && i < sizeof(phrases) / sizeof(*phrases); i++) {
+        if (strstr(line, phrases[i]) != nullptr) {
+            /* Go has one phrase for both ends of the period. */
+            return strstr(line, " is after ") == nullptr;
+        }
+    }
+    return false;
+}

@@ -16,6 +16,7 @@
 #define CERTIFICATE_FILE_BYTES 32768 /* a larger file is a trust store, or something else */
 #define CERTIFICATE_CHAIN_MAX  16
 #define CERTIFICATE_TEXT_SIZE  240
+#define CERTIFICATE_OF_OUTPUT  "output" /* stands for a file, if only a program's error shows it */
 
 struct certificate {
     int64_t not_before_s; /* both since 1970, and inclusive */
@@ -41,5 +42,7 @@ struct certificate_use {
 /* Describes the first certificate that is invalid at the run's start. False: there is none. */
 bool certificate_find_invalid(const struct certificate_chain *chain, const char *path,
                               struct certificate_use use, char text[CERTIFICATE_TEXT_SIZE]);
+/* True for the errors of TLS libraries about a certificate that is not yet valid. */
+bool certificate_is_early(const char *line);
 
 #endif

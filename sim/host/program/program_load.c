@@ -176,6 +176,25 @@ void program_interfere(struct sq_env *env, enum interference_kind kind, const ch
     add_interference(env, kind, what);
 }
 
+/* With a shifted clock, the scenario asks for such errors. */
+void program_note_certificate_error(struct sq_env *env, const char *line)
+{
+    struct world *world = node_of(env)->world;
+    if (!certificate_is_early(line)) {
+        return;
+    }
+    for (uint32_t i = 0; i < world->spec->fault_count; i++) {
+        if (world->spec->faults[i].kind == SPEC_TIME_CHAOS) {
+            return;
+        }
+    }
+    char text[CERTIFICATE_TEXT_SIZE];
+    (void)snprintf(text, sizeof(text), "%.48s rejected a certificate at the run's date: `%.140s`",
+                   env->name, line);
+    notes_add(&world->notes, interference_note(INTERFERENCE_INVALID_CERTIFICATE), env->self,
+              CERTIFICATE_OF_OUTPUT, text);
+}
+
 void program_note_certificates(struct sq_env *env, const struct certificate_chain *chain,
                                const char *path)
 {

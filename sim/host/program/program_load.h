@@ -44,6 +44,9 @@ bool program_is_recovery_test(struct sq_env *env);
 uint64_t program_operation_count(struct sq_env *env);
 /* Records interference with the node's group. The text is `what`, followed by the group's name. */
 void program_interfere(struct sq_env *env, enum interference_kind kind, const char *what);
+/* Notes a line of output that rejects a certificate as not yet valid. squall cannot read all of
+ * them, such as those in a keystore. */
+void program_note_certificate_error(struct sq_env *env, const char *line);
 /* A program has opened this file of its disk. Notes a certificate that is invalid at the run's
  * start, which counts only if the run goes wrong (sim/worker/run/certificate_doubt.h). */
 void program_note_certificates(struct sq_env *env, const struct certificate_chain *chain,

@@ -14,6 +14,7 @@
 #include "sim/host/program/assertions.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/host/program/services.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/memory.h"
@@ -189,6 +190,7 @@ static void on_line(struct process *process, void *, const char *line)
     if (line[0] != '\0') {
         keep_line(process->log, shown, program_now(process->env));
         blame_on_line(process, restored);
+        program_note_certificate_error(process->env, shown);
         fatal_line_read(&process->log->fatal, shown, program_now(process->env));
         uncaught_line_read(&process->log->uncaught, shown, program_now(process->env));
         keep_last_output(process, shown);

@@ -19,12 +19,19 @@ static bool has_gone_wrong(const struct world *world, const struct run_result *r
     return is_found || crossing_find(world->spec, result, NULL) != NULL;
 }
 
-static void drop_notes(struct run_result *result)
+/* NULL matches any subject. */
+static bool is_about(const struct result_note *note, const char *subject)
+{
+    return note->kind == interference_note(INTERFERENCE_INVALID_CERTIFICATE) &&
+           (subject == NULL || strcmp(note->subject, subject) == 0);
+}
+
+static void drop_notes(struct run_result *result, const char *subject)
 {
     struct result_note *notes = result->notes.items;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < result->notes.count; i++) {
-        if (notes[i].kind != interference_note(INTERFERENCE_INVALID_CERTIFICATE)) {
+        if (!is_about(&notes[i], subject)) {
             notes[kept++] = notes[i];
         }
     }
@@ -56,7 +63,7 @@ void certificate_doubt_review(const struct world *world, struct run_result *resu
         return;
     }
     if (!has_gone_wrong(world, result)) {
-        drop_notes(result);
+        drop_notes(result, NULL);
         return;
     }
     const char *all = inputs->items;
@@ -64,5 +71,13 @@ void certificate_doubt_review(const struct world *world, struct run_result *resu
         if (all[at] - '0' == SQ_INPUT_FILE && all[at + 1] == '/') {
             note_host_file(world->spec, all + at + 1, result);
         }
+    }
+    bool has_file = false;
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        has_file |= is_about(note, NULL) && !is_about(note, CERTIFICATE_OF_OUTPUT);
+    }
+    if (has_file) {
+        drop_notes(result, CERTIFICATE_OF_OUTPUT);
     }
 }

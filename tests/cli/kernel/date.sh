@@ -71,6 +71,13 @@ expect 1 -- run --set 'accept=[invalid-certificate: new.crt]'
 node "$verify; sleep 6; $verify" "$(with brief.crt)"
 expect_outcome 1 "$unnamed" -- run
 
+# squall cannot read a keystore, but sees the program's error.
+openssl pkcs12 -export -nokeys -in new.crt -passout pass: -out new.p12
+node 'openssl pkcs12 -in $OWN -passin pass: | openssl verify -CAfile $ROOT' "$(with new.p12)"
+expect_outcome 3 "$(named n1 'not yet valid')" -- run # not squall's wording
+expect 0 -- run --set time.date=2031-06-01
+expect 1 -- run --set 'accept=[invalid-certificate: output]'
+
 # A run that passes stays a pass, and a trust store explains no failure.
 for file in old.crt chain.pem new.der; do
     node 'cat $OWN >/dev/null' "$(with $file)"
