@@ -49,3 +49,17 @@ void rerun_stop(const struct seed_request *request)
     ASSERT(request->runner->cell != NULL); /* a run is in progress */
     runner_finish_unjudged(request->runner);
 }
+
+void rerun_resume_in_twin(const struct seed_request *request)
+{
+    struct runner *runner = request->runner;
+    runner->charged_ns = runner_cpu_ns(runner); /* a fork has its own clock */
+    runner->cell = request->cell;
+    runner->is_watched = false; /* its parent watches it */
+}
+
+void rerun_end_in_twin(const struct seed_request *request)
+{
+    world_stop(request->runner->world);
+    runner_charge(request->runner, request->runner->purpose);
+}

@@ -20,5 +20,8 @@ void rerun_begin(const struct seed_request *request);
 uint64_t rerun_complete(const struct seed_request *request);
 /* Leaves the world where it is. */
 void rerun_stop(const struct seed_request *request);
+/* A twin of a stopped run calls these before and after it finishes that run. */
+void rerun_resume_in_twin(const struct seed_request *request);
+void rerun_end_in_twin(const struct seed_request *request);
 
 #endif

@@ -14,12 +14,16 @@
 #include "sim/worker/story/disk_cause.h"
 
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/worker/fork_point.h"
 #include "sim/worker/machine.h"
+#include "sim/worker/run/rerun.h"
 #include "sim/worker/run/seed_run.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define INCIDENTS_MAX   8
 #define INTERRUPTED_MAX 6
@@ -34,6 +38,18 @@ struct search {
     struct disk_cause suspect; /* the latest that no rerun could decide */
     bool has_rival;            /* such a suspect may explain the symptom */
     uint32_t reruns_max;
+    int64_t cpu_ns;
+    /* The repairs of one incident share the run up to its first damage. */
+    struct fork_point point;
+    struct disk_survey paused;
+    int64_t paused_ns; /* 0: no run is paused */
+    struct vec bytes;  /* from a twin */
+    bool avoids_forks; /* one has failed */
+};
+
+/* What a twin returns. */
+struct verdict_of_repair {
+    enum symptom_outcome outcome;
     int64_t cpu_ns;
 };
 
@@ -50,36 +66,124 @@ static bool may_rerun(struct search *search)
     return may;
 }
 
-/* Begins and ends the survey. `repair` may be NULL. */
+/* `repair` may be NULL. */
+static void begin(struct search *search, const struct survey_repair *repair, uint32_t cut,
+                  struct disk_survey *survey)
+{
+    seed_run_begin(search->telling);
+    disk_survey_begin(survey, search->telling->runner->world, repair);
+    survey->cut = cut;
+}
+
+static void end(struct search *search, struct disk_survey *survey, struct run_result *result)
+{
+    world_run(search->telling->runner->world,
+              survey->repair == NULL ? INT64_MAX : symptom_until_ns(search->symptom), UINT64_MAX);
+    disk_survey_end(survey);
+    seed_run_end(search->telling, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
+}
+
+static void unpause(struct search *search)
+{
+    if (search->point.is_open) {
+        fork_point_close(&search->point);
+        disk_survey_end(&search->paused);
+        disk_survey_release(&search->paused);
+    }
+    search->paused_ns = 0;
+}
+
+/* Begins and ends the survey. */
 static void run(struct search *search, const struct survey_repair *repair, uint32_t cut,
                 struct disk_survey *survey, struct run_result *result)
 {
-    const struct seed_request *telling = search->telling;
-    struct world *world = telling->runner->world;
     const int64_t started_ns = real_cpu_ns();
-    seed_run_begin(telling);
-    disk_survey_begin(survey, world, repair);
-    survey->cut = cut;
-    world_run(world, repair == NULL ? INT64_MAX : symptom_until_ns(search->symptom), UINT64_MAX);
-    disk_survey_end(survey);
-    seed_run_end(telling, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
+    unpause(search);
+    begin(search, repair, cut, survey);
+    end(search, survey, result);
     search->causes->reruns++;
+    search->cpu_ns += real_cpu_ns() - started_ns + search->telling->runner->world->programs_cpu_ns;
+}
+
+static void pause_before(struct search *search, int64_t at_ns)
+{
+    struct world *world = search->telling->runner->world;
+    const int64_t started_ns = real_cpu_ns();
+    unpause(search);
+    begin(search, &search->repair, search->survey->cut, &search->paused);
+    if (world_run(world, at_ns - 1, UINT64_MAX) != WORLD_RUNNING ||
+        !fork_point_open(&search->point, world)) {
+        disk_survey_end(&search->paused);
+        disk_survey_release(&search->paused);
+    }
+    rerun_stop(search->telling); /* only twins continue it */
+    search->paused_ns = at_ns;
     search->cpu_ns += real_cpu_ns() - started_ns + world->programs_cpu_ns;
+}
+
+static void end_in_twin(void *context, uint32_t, struct run_result *result)
+{
+    struct search *search = context;
+    struct world *world = search->telling->runner->world;
+    const int64_t started_ns = real_cpu_ns() + world->programs_cpu_ns;
+    rerun_resume_in_twin(search->telling);
+    end(search, &search->paused, result);
+    const struct verdict_of_repair verdict = {
+        symptom_compare(search->symptom, &search->paused, result),
+        real_cpu_ns() + world->programs_cpu_ns - started_ns};
+    vec_append_all(&search->bytes, &verdict, sizeof(verdict));
+    rerun_end_in_twin(search->telling);
+}
+
+/* False: the rerun must start from its beginning. A reverted call may precede any damage. */
+static bool run_in_twin(struct search *search, struct run_result *result,
+                        enum symptom_outcome *outcome)
+{
+    struct runner *runner = search->telling->runner;
+    int64_t at_ns = search->repair.reverted == SURVEY_NONE ? INT64_MAX : 0;
+    for (uint32_t i = 0; i < search->items.count; i++) {
+        at_ns = min_i64(at_ns, item_at(search, i)->at_ns);
+    }
+    const bool saves_half = at_ns > search->telling->spec->limit_ns / 2 && at_ns < INT64_MAX;
+    if (!saves_half || cpu_recording_is_preemptive()) {
+        return false;
+    }
+    if (at_ns != search->paused_ns) {
+        pause_before(search, at_ns);
+    }
+    runner_charge(runner, runner->purpose);
+    vec_clear(&search->bytes);
+    const struct fork_job job = {.go_on = end_in_twin,
+                                 .context = search,
+                                 .cpu_limit_ns = search->telling->spec->cpu_limit_ns,
+                                 .bytes = &search->bytes,
+                                 .account = &runner->account};
+    struct verdict_of_repair verdict;
+    if (!fork_point_run(&search->point, job, result) || search->bytes.count != sizeof(verdict)) {
+        search->avoids_forks = true;
+        return false;
+    }
+    memcpy(&verdict, search->bytes.items, sizeof(verdict));
+    search->causes->reruns++;
+    search->cpu_ns += verdict.cpu_ns;
+    *outcome = verdict.outcome;
+    return true;
 }
 
 /* Runs with search->repair, and then clears it. */
 static enum symptom_outcome run_repaired(struct search *search)
 {
     enum symptom_outcome outcome = SYMPTOM_UNTESTED;
-    if (may_rerun(search)) {
+    struct run_result result;
+    result_init(&result);
+    if (may_rerun(search) && (search->avoids_forks || !run_in_twin(search, &result, &outcome))) {
         struct disk_survey survey;
-        struct run_result result;
-        result_init(&result);
+        result_clear(&result);
         run(search, &search->repair, search->survey->cut, &survey, &result);
         outcome = symptom_compare(search->symptom, &survey, &result);
-        result_release(&result);
         disk_survey_release(&survey);
     }
+    result_release(&result);
     map_clear(&search->repair.remedies);
     search->repair.reverted = SURVEY_NONE;
     return outcome;
@@ -548,6 +652,7 @@ void disk_causes_find(const struct seed_request *telling, const struct symptom *
     search.repair.original = search.survey;
     map_init(&search.repair.remedies);
     vec_init(&search.items, sizeof(const struct survey_damage *), SURVEY_CALLS_MAX);
+    vec_init(&search.bytes, 1, sizeof(struct verdict_of_repair));
     const bool is_found = search_incidents(&search, &damaged);
     causes->count = search_interrupted(&search, is_found ? &damaged : NULL, &causes->items[0]);
     if (is_found) {
@@ -559,6 +664,8 @@ void disk_causes_find(const struct seed_request *telling, const struct symptom *
     if (causes->count > 0 && find_exposed(&search, last->damage, &causes->exposed)) {
         last->damage = &causes->exposed;
     }
+    unpause(&search);
+    vec_release(&search.bytes);
     vec_release(&search.items);
     map_release(&search.repair.remedies);
 }

@@ -139,10 +139,7 @@ static void continue_with_veto(struct guilt *guilt, struct run_result *result)
 static void continue_in_twin(void *context, uint32_t, struct run_result *result)
 {
     struct guilt *guilt = context;
-    struct runner *runner = guilt->run->runner;
-    runner->charged_ns = runner_cpu_ns(runner); /* a fork has its own clock */
-    runner->cell = guilt->run->cell;
-    runner->is_watched = false; /* its parent watches it */
+    rerun_resume_in_twin(guilt->run);
     continue_with_veto(guilt, result);
     vec_clear(&guilt->bytes);
     if (guilt->recording != NULL && guilt->recording->items.count > 0) {
@@ -150,8 +147,7 @@ static void continue_in_twin(void *context, uint32_t, struct run_result *result)
         vec_append_all(&guilt->bytes, items->items,
                        items->count * (uint32_t)sizeof(struct exchange));
     }
-    world_stop(runner->world);
-    runner_charge(runner, runner->purpose);
+    rerun_end_in_twin(guilt->run);
 }
 
 /* False: the rerun must start from its beginning. */
