@@ -439,6 +439,7 @@ static int add_findings(struct findings *findings)
         status = status == EXIT_HELD ? add_to_file(findings, &opened.plan) : status;
         close_plan(&opened);
     }
+    findings->plan = NULL;
     return status;
 }
 
