@@ -11,6 +11,8 @@
 #include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
+#include "sim/base/text.h"
+#include "sim/base/units.h"
 #include "sim/spec/status.h"
 #include "sim/spec/verdict.h"
 
@@ -309,6 +311,12 @@ void evidence_on_complete(struct evidence *evidence, const struct sq_operation *
     }
     if ((needs & EVIDENCE_READ_BACK) != 0 && operation->outcome == SQ_OUTCOME_OK) {
         note_keys(evidence, operation);
+        evidence->failure_count = 0;
+    } else if ((needs & EVIDENCE_READ_BACK) != 0 && !is_final_read(evidence, operation)) {
+        evidence->failed_ns =
+            evidence->failure_count == 0 ? operation->invoked : evidence->failed_ns;
+        evidence->failure_count++;
+        evidence->failure = status_failure_of(operation);
     }
     const bool is_settled = evidence->crashes.has_read && evidence->spec->fault_count == 1;
     if (tracks_crashes(evidence) && !is_settled && operation->outcome == SQ_OUTCOME_OK) {
@@ -388,11 +396,24 @@ static bool lacks_read_back(const struct evidence *evidence, char *why, size_t s
     if (evidence->read_back == evidence->acknowledged) {
         return lacks_http_writes(evidence, why, size);
     }
-    (void)snprintf(why, size,
-                   "the final reads got no value for %" PRIu64 " of %" PRIu64
-                   " keys with acknowledged writes%s",
-                   evidence->acknowledged - evidence->read_back, evidence->acknowledged,
-                   evidence->has_final_reads ? "" : ": the run had no final reads");
+    struct text text;
+    char time[UNITS_BYTES];
+    text_init(&text);
+    if (evidence->failure_count >= VERDICT_SAMPLE_MIN) {
+        units_format_instant(evidence->failed_ns / NS_PER_S * NS_PER_S, time, sizeof(time));
+        text_printf(&text, "every request failed from %s on, last with %s, and ", time,
+                    status_failure_label(evidence->failure));
+    }
+    text_printf(&text,
+                "the final reads got no value for %" PRIu64 " of %" PRIu64
+                " keys with acknowledged writes%s",
+                evidence->acknowledged - evidence->read_back, evidence->acknowledged,
+                evidence->has_final_reads ? "" : ": the run had no final reads");
+    if (evidence->final_error != NULL && evidence->final_error[0] != '\0') {
+        text_printf(&text, ". The server replied `%s`", evidence->final_error);
+    }
+    result_copy_text(why, size, text_of(&text));
+    text_release(&text);
     return true;
 }
 

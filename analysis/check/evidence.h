@@ -117,6 +117,10 @@ struct evidence {
     uint64_t acknowledged;                            /* keys */
     uint64_t read_back;                               /* keys */
     uint64_t malformed;                               /* successful reads without their results */
+    uint64_t failure_count;  /* of the scenario's operations since the last success */
+    int64_t failed_ns;       /* of the first of those */
+    uint32_t failure;        /* of the last of those */
+    const char *final_error; /* as in struct world; may be NULL */
     struct evidence_crashes crashes;
     struct map updated; /* keys with an acknowledged update, until one is read */
     bool has_read_update;

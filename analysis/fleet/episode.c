@@ -136,11 +136,7 @@ uint32_t episode_machines_of(const struct spec_fleet *fleet, const struct decomp
 
 bool episode_has_loss_limit(const struct run_spec *spec)
 {
-    bool is_found = false;
-    for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        is_found |= spec->thresholds[i].limit.metric == THRESHOLD_DATA_LOSS;
-    }
-    return is_found;
+    return part_has_threshold(spec, THRESHOLD_DATA_LOSS);
 }
 
 bool episode_is_first_loss(const struct spec_fleet *fleet, const struct decompose_class *class_)

@@ -2,7 +2,7 @@
  *
  * Asks the rule for recovery (analysis/recovery/decide.c) about a run's faults, for an `eventually`
  * check or for the run's recovery time. The answer counts only if the run was a fair test: the
- * system worked before the faults, these ended, and the load went on for long enough. */
+ * system worked before the faults, these ended, and the load continued for long enough. */
 #ifndef SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 #define SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 

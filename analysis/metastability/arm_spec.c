@@ -12,6 +12,7 @@
 #include "sim/base/order.h"
 #include "sim/spec/fault_background.h"
 #include "sim/spec/load_shape.h"
+#include "sim/spec/outage.h"
 #include "sim/spec/part.h"
 
 /* The runs without the trigger keep the scenario's lasting faults, unless it has no others. */
@@ -21,6 +22,11 @@ struct run_spec *arm_spec_imply(const struct run_spec *spec, struct arena *arena
     struct run_spec *test = arena_memdup(arena, spec, sizeof(*spec));
     test->faults = arena_memdup(arena, spec->faults, spec->fault_count * sizeof(*spec->faults));
     test->loads = arena_memdup(arena, spec->loads, spec->load_count * sizeof(*spec->loads));
+    if (spec->outage != NULL) { /* only the decision changes the length of an arm */
+        struct spec_outage *outage = arena_memdup(arena, spec->outage, sizeof(*outage));
+        outage->may_end_early = outage->is_automatic = false;
+        test->outage = outage;
+    }
     test->metastability.is_asked = true;
     test->metastability.is_implied = true;
     spec_mark_rises(test, false);

@@ -13,7 +13,7 @@
  *    blame (`unstable`).
  * 3. The branch as written continues while it may yet recover: for at least twice the time limit,
  *    for 75 s after an outage began, and while a backlog drains. After a relapse, it must stay well
- *    for longer than it did before. A recovery test replaces that patience with its deadline.
+ *    for twice as long as it did before. A recovery test replaces that patience with its deadline.
  * 4. If it still has not recovered, or a replica or extra work has not (loop_rule.c), the
  *    mitigated branch runs. An inconclusive mitigation is repeated for 4 times as long.
  * 5. A mitigation gets the credit (`metastable`) only if the branch as written has had 1.5 times as
@@ -254,7 +254,10 @@ static int64_t patience_ns(const struct deciding *deciding)
     const bool is_draining = is_patient && deciding->diagnosis.lag.hidden == RESULT_HIDDEN_NONE &&
                              (arm_series_is_draining(&deciding->arms->of[ARM_DOUBLED]) ||
                               recovery_is_draining(&deciding->terms[ARM_DOUBLED]));
-    return is_draining ? until_ns + row->looked_ns : 0;
+    /* The average of the arm's end may not show yet that goodput has returned. */
+    const bool has_just_returned = is_patient && outcome_of(deciding, ARM_DOUBLED) == ARM_STUCK &&
+                                   recovery_has_ended(&recovery->goodput.answer);
+    return is_draining || has_just_returned ? until_ns + row->looked_ns : 0;
 }
 
 /* A mitigation would get the credit for a backlog that drains by itself. */
@@ -338,7 +341,10 @@ static int64_t fair_end_ns(const struct deciding *deciding)
             is_stuck && probe->after_ns == 0 && healthy_ns >= 0
                 ? healthy_ns
                 : probe->since_ns + max_i64(probe->after_ns, is_stuck ? 0 : probe->looked_ns / 2);
-        return max_i64(is_stuck ? 0 : end_ns,
+        /* An overload that still has some goodput may end at random. */
+        const bool is_dead =
+            is_stuck && arm_series_final_millionths(&deciding->arms->of[ARM_DOUBLED]) == 0;
+        return max_i64(is_dead ? 0 : end_ns,
                        since_ns + ((well_ns - since_ns) / 100 * VERDICT_FAIR_PERCENT));
     }
     const int64_t proof_ns = deciding->test->is_implied ? recovery_proof_ns(deciding->spec) : 0;
@@ -452,14 +458,17 @@ static enum metastability label_of(const struct deciding *deciding)
     }
     if (doubled->outcome == ARM_DEGRADED) {
         /* A failure that is not seen in the second half of its arm does not sustain itself. The
-         * mitigated arm may also lie between two outages. */
+         * mitigated arm may also lie between two outages, or between two turns of a rare call. */
         const int64_t last_ns =
             recovery->finding.kind == nullptr ? outage_of(recovery)->until_ns : 0;
         const bool has_lull = recovery->state != RECOVERY_IN_TIME && last_ns > 0 &&
                               last_ns < doubled->since_ns + (doubled->looked_ns / 2);
-        const bool may_miss = outage_of(recovery)->number > 1 &&
-                              VERDICT_UNUSUAL_FACTOR * outage_of(recovery)->lull_ns >
-                                  deciding->diagnosis.arms[ARM_PROBE].looked_ns;
+        const int64_t pause_ns = recovery->finding.kind != nullptr
+                                     ? recovery->finding.calls.usual.pause_ns
+                                 : outage_of(recovery)->number > 1 ? outage_of(recovery)->lull_ns
+                                                                   : 0;
+        const bool may_miss =
+            VERDICT_UNUSUAL_FACTOR * pause_ns > deciding->diagnosis.arms[ARM_PROBE].looked_ns;
         return probe == ARM_RECOVERED && !has_lull && !may_miss ? METASTABILITY_METASTABLE
                                                                 : METASTABILITY_DEGRADED;
     }
@@ -493,6 +502,19 @@ static void conclude(struct deciding *deciding)
     diagnosis->is_decided = true;
 }
 
+/* A rare call between programs may be overdue when the run ends. */
+static bool awaits_calls(struct deciding *deciding)
+{
+    struct recovery_terms terms = deciding->terms[ARM_TRIGGER];
+    terms.ends_with_run = false;
+    if (spec_has_programs(deciding->spec)) {
+        (void)recovery_of_run(&terms);
+    }
+    const bool is_awaited = deciding->branches.wanted_ns > 0;
+    deciding->branches.wanted_ns = 0;
+    return is_awaited;
+}
+
 /* A recovery test always has its control, and needs the longer arm only if the run leaves a doubt.
  */
 static bool begin_test(struct deciding *deciding, bool *needs_more)
@@ -505,7 +527,7 @@ static bool begin_test(struct deciding *deciding, bool *needs_more)
     *needs_more = outcome_of(deciding, ARM_CONTROL) == ARM_HELD && !written->is_cut &&
                   (outcome_of(deciding, ARM_TRIGGER) != ARM_RECOVERED ||
                    deciding->recoveries[ARM_TRIGGER].goodput.may_recur ||
-                   loop_rule_suspects(arms->work, ARM_TRIGGER));
+                   loop_rule_suspects(arms->work, ARM_TRIGGER) || awaits_calls(deciding));
     return true;
 }
 

@@ -209,8 +209,9 @@ static struct goodput ask(const struct recovery_terms *terms,
     }
     const bool is_late_effect = answer->number == 1 && terms->start_ns == terms->end_ns;
     goodput.is_relapse = answer->lull_ns >= VERDICT_RELAPSE_NS && !is_late_effect;
-    goodput.may_recur = goodput.is_relapse && recovery_has_ended(answer) &&
-                        answer->lull_ns > recovery_loads_end_ns(terms) - answer->until_ns;
+    goodput.may_recur =
+        goodput.is_relapse && recovery_has_ended(answer) &&
+        VERDICT_UNUSUAL_FACTOR * answer->lull_ns > recovery_loads_end_ns(terms) - answer->until_ns;
     return goodput;
 }
 

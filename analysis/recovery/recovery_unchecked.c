@@ -393,7 +393,7 @@ static void review_recovery(struct review *review, uint32_t index)
 static void review_removal(struct review *review, uint32_t index)
 {
     const struct run_spec *spec = review->run->spec;
-    if (!part_has_user_code(spec) || review->observed != 0) {
+    if (review->observed != 0) {
         return;
     }
     const struct fault_span faults = calm_excuses(&review->calm, FAULT_SPAN_REMOVAL_IS_OVER);
@@ -403,7 +403,7 @@ static void review_removal(struct review *review, uint32_t index)
     }
     const bool is_total_outage = review->load_success_ns <= terms.due_ns;
     if (is_total_outage ? calm_has_enough_nodes(&review->calm, review->load)
-                        : spec->check_count == 0) {
+                        : spec->check_count == 0 && part_has_user_code(spec)) {
         terms.ends_with_run = review->flows.until_ns < review->run->flows->until_ns;
         const struct recovery_finding finding = recovery_of_load(&terms, index);
         if (finding.answer.state == RECOVERY_NEVER && !is_waiting(review)) {
@@ -439,7 +439,8 @@ static void review_load(struct review *review, uint32_t index)
     review->load_success_ns = flows_success_ns(review->flow, whole);
     review->observed = 0;
     review->is_pausing = false;
-    review->is_diagnosed = part_has_diagnosis(spec) && load_shape_is_held(spec, index) &&
+    review->is_diagnosed = part_has_diagnosis(spec) && spec->outage == NULL &&
+                           load_shape_is_held(spec, index) &&
                            fault_span_is_followed(spec, review->result);
     review->ended_ns = 0;
     if (review_stops(review)) {

@@ -472,6 +472,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     judge->run.end =
         is_complete && !end->has_lost_program ? judge->measures.run.metrics.end_ns : -1;
     const struct sq_look last_look = {end->sim_ns, end->events, end->disks};
+    judge->evidence.final_error = end->final_error;
     judge->run.last_look = has_limit(end) || end->disks == NULL ? NULL : &last_look;
     judge->run.again = has_limit(end) ? NULL : end->again;
     for (uint32_t i = 0; i < judge->active_count; i++) {

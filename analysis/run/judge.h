@@ -16,6 +16,7 @@
 #ifndef SQUALL_ANALYSIS_JUDGE_H
 #define SQUALL_ANALYSIS_JUDGE_H
 
+#include "analysis/recovery/fault_span.h"
 #include "analysis/run/result.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/run.h"
@@ -92,6 +93,7 @@ struct judge_end {
     const struct ordering_again *again; /* ordering.h; NULL: nobody can make the run again */
     const struct flows *flows;          /* NULL: nobody has recorded them */
     int64_t start_ns;                   /* that the services took to become ready before time 0 */
+    const char *final_error;            /* as in struct world; may be NULL */
     bool has_lost_program; /* squall has caused the failure of one, so recovery is not judged */
     const struct replica_report *replicas; /* NULL: they were not examined */
 };
@@ -100,6 +102,9 @@ struct judge_end {
 void judge_request_branches(struct judge *judge, const struct judge_end *end);
 /* During a run that is at its last instant: adds its faults and windows to an empty result. */
 void judge_peek(struct judge *judge, struct run_result *result);
+/* The final stretch of the measured windows in which requests failed, and none succeeded. It is
+ * empty if too few failed. */
+struct fault_gap judge_final_stop(const struct judge *judge);
 /* Measures the recovery time, unless an `eventually` check does. judge_finish calls it, and may
  * thus leave a request. Serve that and call it again. */
 void judge_recovery_time(struct judge *judge, const struct flows *flows, struct run_result *result);

@@ -10,6 +10,7 @@
 #include "analysis/run/judge_state.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
+#include "sim/spec/verdict.h"
 
 /* If total goodput has not recovered, the rule has yet to find the load. It needs no other run. */
 static void keep_unrecovered(struct judge *judge, const struct goodput_recovery *recovery)
@@ -120,6 +121,24 @@ void judge_recovery_time(struct judge *judge, const struct flows *flows, struct 
             goodput_recovery_judge(&judge->measures.run.metrics, flows, nullptr);
         take_recovery_time(&recovery, result);
     }
+}
+
+struct fault_gap judge_final_stop(const struct judge *judge)
+{
+    const struct metrics *metrics = &judge->measures.run.metrics;
+    struct metrics_sum sum = {0};
+    struct fault_gap stop = {0};
+    uint64_t failures = 0;
+    for (int64_t i = (metrics->end_ns / metrics->window_ns) - 1; i >= 0; i--) {
+        metrics_sum_add(metrics, i, &sum);
+        if (sum.ok > 0) {
+            break;
+        }
+        failures = sum.failed + sum.info;
+        stop.from_ns = i * metrics->window_ns;
+        stop.until_ns = failures > 0 ? max_i64(stop.until_ns, stop.from_ns) : 0;
+    }
+    return sum.ok > 0 && failures >= VERDICT_FAILURES_MIN ? stop : (struct fault_gap){0};
 }
 
 /* Only programs have a cause to find. A load that is still overloaded needs no reference for that.

@@ -419,6 +419,7 @@ struct run_result {
     int64_t measured_ns;
     int64_t gaps_ns;      /* the windows without requests between those; goodput counts them too */
     bool is_cut;          /* a limit of events or processor time ended it */
+    bool is_unbooted;     /* it ended before all nodes were ready; this is not stored */
     uint64_t fault_total; /* that struck; `faults` holds the first RESULT_FAULTS_MAX */
     enum metastability metastability;
     bool is_metastable; /* set by the four-arm analysis only, never by the judge of a single run */

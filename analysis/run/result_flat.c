@@ -22,7 +22,7 @@
 #include <string.h>
 
 #define MAGIC         0x6c757173u /* "squl" */
-#define VERSION       18
+#define VERSION       19
 #define CHECKSUM_SIZE 8
 #define BYTES_MAX     (UINT32_C(1) << 30)
 
@@ -64,7 +64,7 @@ static const struct field scalar_fields[] = {
     BELOW(metastability, METASTABILITY_COUNT), FIELD(is_metastable), FIELD(baseline_per_1000s),
     FIELD(recovery_ns), FIELD(cpu_ns), FIELD(programs_cpu_ns), FIELD(boot_cpu_ns),
     FIELD(lag.state), FIELD(doubt), FIELD(lag.name), FIELD(lag.text),
-    FIELD(is_suspect), FIELD(has_allowed_harm), FIELD(suspect_until_ns),
+    FIELD(is_unbooted), FIELD(is_suspect), FIELD(has_allowed_harm), FIELD(suspect_until_ns),
     FIELD(lag.hidden), FIELD(latency), FIELD(visibility), {0}};
 #undef RECORD
 

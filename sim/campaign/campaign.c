@@ -15,6 +15,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
+#include "sim/campaign/boot_failures.h"
 #include "sim/campaign/episode_work.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/progress.h"
@@ -75,6 +76,7 @@ struct campaign {
     uint64_t total;
     int64_t shard_id;
     int64_t commit_at_ns;
+    struct boot_failures boot_failures;
     bool is_failed;
     struct err *err;
 };
@@ -283,7 +285,7 @@ static bool is_cancelled(void *context)
 {
     const struct campaign *campaign = context;
     return interrupt_seen() || campaign->is_failed || is_out_of_time(campaign) ||
-           has_failures_enough(campaign) || campaign->outcome->is_unchecked;
+           has_failures_enough(campaign) || campaign->outcome->futility != NULL;
 }
 
 static bool is_divided(const struct campaign *campaign, uint32_t cell)
@@ -475,7 +477,8 @@ static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct campaign *campaign = context;
     const struct run_result *result = delivery->result;
-    if (campaign->is_failed || has_failures_enough(campaign)) {
+    if (campaign->is_failed || has_failures_enough(campaign) ||
+        campaign->outcome->futility != NULL) {
         return; /* of several errors the first one says what is wrong */
     }
     int64_t cell_id = campaign->outcome->cell_ids[delivery->order.cell];
@@ -514,7 +517,13 @@ static void on_delivery(void *context, const struct delivery *delivery)
         return;
     }
     campaign->progress.done++;
-    campaign->outcome->is_unchecked |= is_futile(spec, result);
+    if (is_futile(spec, result)) {
+        campaign->outcome->futility = "check nothing either";
+    } else if (boot_failures_add(&campaign->boot_failures, campaign->plan, delivery->order.cell,
+                                 result) &&
+               campaign->options->source == NULL) {
+        campaign->outcome->futility = "fail to boot too";
+    }
     finish_run(campaign, delivery->order, true);
     campaign->progress.sim_ns += result->sim_ns;
     if (result->verdict == VERDICT_FAIL || result->verdict == VERDICT_ERROR) {
@@ -720,6 +729,7 @@ bool campaign_run(struct results *results, struct plan *plan,
         .jobs = options->jobs,
         .windows = options->windows,
         .is_in_order = options->fail_fast != UINT64_MAX,
+        .spares_diagnosis = options->fail_fast != UINT64_MAX || options->starts_with_failures,
         .trusts_forks = options->trusts_forks,
         .confirms_speed = options->source == NULL || options->point_figure != POINT_NONE,
         .point_figure = options->point_figure,

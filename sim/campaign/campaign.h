@@ -59,7 +59,7 @@ struct campaign_outcome {
     bool is_interrupted; /* SIGINT, SIGTERM, or SIGHUP of a closed terminal */
     bool is_late;        /* the deadline passed, and runs are missing */
     bool is_stopped_by_failures; /* fail_fast of them are stored, and runs are missing */
-    bool is_unchecked;           /* an outage test stopped, because a run checked nothing */
+    const char *futility;        /* what all further runs would do, so that it stopped; or NULL */
     int64_t *cell_ids; /* of the plan's cells, in the plan's arena; 0: not in the file yet */
     int64_t scenario_id;
     int64_t build_id;

@@ -6,7 +6,7 @@
  * picture shows; it must be fixed by --set or be one of the axes.
  *
  * Cells that differ in nothing but the trigger get the same key, by which a worker runs the control
- * arm once for all of them (arms.h): it is the same run.
+ * arm once for all of them (branches.h): it is the same run.
  *
  * Doubles here are for axes of pictures and for theory; what is run is written as text and read by
  * the language. */

@@ -333,8 +333,8 @@ static void print_missing(const struct campaign_outcome *outcome, unsigned long 
                 missing == 1 ? "run is" : "runs are");
         return;
     }
-    if (missing > 0 && outcome->is_unchecked) {
-        fprintf(out, "  stopped, because the other runs would check nothing either\n");
+    if (missing > 0 && outcome->futility != NULL) {
+        fprintf(out, "  stopped, because the other runs would %s\n", outcome->futility);
     } else if (missing > 0) { /* a search with --min-runs lists more seeds than it needs */
         fprintf(out, "  %llu %s not done (%s)%s\n", missing,
                 missing == 1 ? "run was" : "runs were",
@@ -353,11 +353,11 @@ static void print_missing(const struct campaign_outcome *outcome, unsigned long 
 
 static enum asked_end end_of(const struct campaign_outcome *outcome)
 {
-    return outcome->is_interrupted ? ASKED_INTERRUPTED
-           : outcome->missing == 0 ? ASKED_WHOLE
-           : outcome->is_unchecked ? ASKED_WHOLE
-           : outcome->is_late      ? ASKED_LATE
-                                   : ASKED_FAILED;
+    return outcome->is_interrupted     ? ASKED_INTERRUPTED
+           : outcome->missing == 0     ? ASKED_WHOLE
+           : outcome->futility != NULL ? ASKED_WHOLE
+           : outcome->is_late          ? ASKED_LATE
+                                       : ASKED_FAILED;
 }
 
 /* A campaign that has ended, on its way to its outcome. */

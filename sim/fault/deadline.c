@@ -48,7 +48,7 @@ const struct run_spec *deadline_init(struct deadline *deadline, const struct run
         run->saved_ns = run->operated_ns = 0;
         return &deadline->spec;
     }
-    if (spec->outage == NULL) {
+    if (spec->outage == NULL || spec->metastability.is_implied) {
         return spec;
     }
     deadline->outage = *spec->outage;

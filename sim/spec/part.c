@@ -182,6 +182,15 @@ bool part_measures_failures(const struct run_spec *spec, const struct spec_load 
     return false;
 }
 
+bool part_has_threshold(const struct run_spec *spec, enum threshold_metric metric)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        has_any |= spec->thresholds[i].limit.metric == metric;
+    }
+    return has_any;
+}
+
 bool part_checks_recovery(const struct run_spec *spec)
 {
     bool has_check = spec->metastability.is_asked;
@@ -191,16 +200,16 @@ bool part_checks_recovery(const struct run_spec *spec)
     return has_check;
 }
 
-/* An outage test and an estimate have their own rules for recovery. With measured CPU time, a
- * longer run would take another course. */
+/* The runs of an estimate are measurements. With measured CPU time, a longer run would take another
+ * course. An outage test checks its clients itself, so only its replicas need a diagnosis. */
 bool part_has_diagnosis(const struct run_spec *spec)
 {
-    if (spec->metastability.is_asked || spec->load_count == 0 || spec->outage != NULL ||
-        spec->fleet.is_asked || spec_measures_cpu(spec)) {
+    if (spec->metastability.is_asked || spec->load_count == 0 || spec->fleet.is_asked ||
+        spec_measures_cpu(spec)) {
         return false;
     }
-    return spec->mix != NULL || (spec->fault_count > 0 && spec_examines_replicas(spec)) ||
-           spec_has_temporary_trouble(spec);
+    return (spec->fault_count > 0 && spec_examines_replicas(spec)) ||
+           (spec->outage == NULL && (spec->mix != NULL || spec_has_temporary_trouble(spec)));
 }
 
 int64_t part_kept_millionths(const struct run_spec *spec)

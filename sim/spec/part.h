@@ -10,6 +10,7 @@
 #include "sim/base/units.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/run.h"
+#include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"
 
 enum part_kind {
@@ -88,6 +89,7 @@ void part_request_name(const struct spec_load *load, uint32_t index, char name[P
  * threshold on all requests counts only if it demands failures. */
 bool part_measures_failures(const struct run_spec *spec, const struct spec_load *load,
                             bool is_hidden);
+bool part_has_threshold(const struct run_spec *spec, enum threshold_metric metric);
 /* True if the scenario has an `eventually` check, a recovery test or an outage test. */
 bool part_checks_recovery(const struct run_spec *spec);
 /* True if a run that may not have recovered gets the arms of a recovery test unasked. */

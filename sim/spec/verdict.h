@@ -49,7 +49,7 @@
 #define VERDICT_SILENCE_FACTOR 3
 /* A count that lacks fewer standard deviations is no cause for a longer look. */
 #define VERDICT_DEVIATIONS 3
-/* A drop of total goodput needs more, because every window of a run can show one. */
+/* A change of a replayed load needs more, because every period of a log can show one. */
 #define VERDICT_DROP_DEVIATIONS 4
 /* The pings of Redis, AMQP, NATS, MQTT, HTTP/2 and SQL drivers are no larger, even with TLS. */
 #define VERDICT_KEEP_ALIVE_BYTES 64

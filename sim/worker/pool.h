@@ -57,6 +57,7 @@ struct pool_options {
     uint32_t jobs;
     enum judge_windows windows;
     bool is_in_order;       /* deliver in the order of the orders, whatever takes long */
+    bool spares_diagnosis;  /* a run that has failed a check gets none */
     bool trusts_forks;      /* no unforked run confirms the failure of a forked run */
     bool delivers_failures; /* an order that fails twice is a VERDICT_ERROR, and the pool goes on */
     bool confirms_speed;    /* see speed_variants.h */

@@ -243,13 +243,12 @@ static void print_run(const struct run_spec *spec, const struct run_result *resu
         window_sum_of(&result->windows, spec->limit_ns - last_ns, INT64_MAX);
     const struct result_violation *failure = result_first_violation(result);
     char length[UNITS_BYTES];
-    printf(
-        "  run as written: %llu of %llu requests succeeded, and %llu of %llu in time in its last "
-        "%s%s%s\n",
-        (unsigned long long)result->ok, (unsigned long long)result->offered,
-        (unsigned long long)end.good, (unsigned long long)end.judged,
-        units_format_duration(last_ns, length, sizeof(length)),
-        failure != NULL ? ". It fails " : "", failure != NULL ? failure->check : "");
+    printf("  run as written: %llu of %llu requests succeeded, and %.0f%% in time in its last "
+           "%s%s%s\n",
+           (unsigned long long)result->ok, (unsigned long long)result->offered,
+           end.judged > 0 ? 100 * (double)end.good / (double)end.judged : 0,
+           units_format_duration(last_ns, length, sizeof(length)),
+           failure != NULL ? ". It fails " : "", failure != NULL ? failure->check : "");
     (void)fflush(stdout);
 }
 

@@ -392,6 +392,9 @@ static void on_answer(struct process *process, struct connection_state *last,
         last->is_for_tell ? SQ_OK : check_answer(process, awaited, answered, words);
     struct sq_buffer result = {out, sizeof(struct sq_kv_reply)};
     const bool is_unlisted_error = status == SQ_E_CRASH && answered->kind == '-';
+    if (answered->kind == '-') {
+        server_reply_keep(env, answered->text, answered->size);
+    }
     if (status == SQ_E_ABORT || is_unlisted_error || last->is_for_tell) {
         env->trace->log(env, "replied %.*s", (int)(answered->size < 200 ? answered->size : 200),
                         answered->text);

@@ -56,15 +56,6 @@ static bool is_explained(const struct run_spec *spec, const struct run_result *r
     return is_any;
 }
 
-static bool limits_recovery_time(const struct run_spec *spec)
-{
-    bool has_any = false;
-    for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        has_any |= spec->thresholds[i].limit.metric == THRESHOLD_RECOVERY;
-    }
-    return has_any;
-}
-
 /* True if the scenario allows all harm that the run has shown. */
 static bool is_allowed(const struct run_result *result)
 {
@@ -94,12 +85,13 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
     const struct run_spec *spec = &subject->cell->spec;
     const struct world *world = subject->runner->world;
     /* A run without a recovery time must not pass before a longer one has found that time. */
-    const bool is_low = result->recovery_ns == RESULT_RECOVERY_NEVER &&
+    const bool is_unchecked = spec->outage == NULL;
+    const bool is_low = is_unchecked && result->recovery_ns == RESULT_RECOVERY_NEVER &&
                         (spec->mix != NULL ||
                          (result->violations.count == 0 && fault_span_is_followed(spec, result)));
-    const bool is_harmed =
-        result->suspect_until_ns > 0 || (spec->mix != NULL && result->violations.count > 0);
-    const bool needs_time = is_low && limits_recovery_time(spec);
+    const bool is_harmed = is_unchecked && (result->suspect_until_ns > 0 ||
+                                            (spec->mix != NULL && result->violations.count > 0));
+    const bool needs_time = is_low && part_has_threshold(spec, THRESHOLD_RECOVERY);
     result->is_suspect = false;
     if ((!is_harmed && !is_low && world->work == NULL) || (is_allowed(result) && !needs_time) ||
         !part_has_diagnosis(spec) || is_explained(spec, result)) {
@@ -112,7 +104,7 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
         result->is_suspect =
             (world->work != NULL && has_extra_work(subject, &faults, result)) || is_low;
     }
-    result->is_suspect |= is_harmed && fault_span_is_followed(spec, result);
+    result->is_suspect |= (is_harmed || needs_time) && fault_span_is_followed(spec, result);
     if (!result->is_suspect) {
         vec_clear(&result->work);
     }

@@ -2,6 +2,7 @@
 #include "sim/worker/run/observations.h"
 
 #include "analysis/recovery/recovery_unchecked.h"
+#include "analysis/recovery/terms.h"
 #include "analysis/run/fact.h"
 #include "analysis/run/inconclusive.h"
 #include "analysis/run/result.h"
@@ -174,6 +175,23 @@ static void name_outage(const struct spec_load *load, enum part_outage outage,
     char name[PART_METRIC_SIZE];
     (void)snprintf(name, sizeof(name), "%s%s", load->name, part_outage_suffix(outage));
     part_metric(PART_UNTESTED_LOAD, name, metric);
+}
+
+void observations_add_stop(struct world *world, struct fault_gap stop, struct run_result *result)
+{
+    const struct run_spec *spec = world->spec;
+    if (stop.until_ns - stop.from_ns < recovery_grace_ns(spec)) {
+        return;
+    }
+    char since[UNITS_BYTES];
+    char metric[PART_METRIC_SIZE];
+    notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_LOAD), SQ_NODE_NONE,
+              spec->loads[0].name,
+              arena_printf(&world->arena, "no request of the load '%s' succeeded after %s",
+                           spec->loads[0].name,
+                           units_format_instant(stop.from_ns, since, sizeof(since))));
+    name_outage(&spec->loads[0], PART_OUTAGE_VISIBLE, metric);
+    result_set_metric(result, metric, (double)(stop.until_ns - stop.from_ns));
 }
 
 static void clear_outages(const struct spec_load *load, struct run_result *result)

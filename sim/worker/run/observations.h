@@ -6,6 +6,8 @@
 
 #include "sim/spec/part.h"
 
+#include "analysis/recovery/fault_span.h"
+
 struct reference_run;
 struct run_result;
 struct world;
@@ -14,6 +16,9 @@ struct world;
  * must have its verdict and its hops. */
 void observations_export(struct world *world, struct reference_run *reference,
                          struct run_result *result);
+
+/* A model with one steady load and no fault records no flows, but may still collapse. */
+void observations_add_stop(struct world *world, struct fault_gap stop, struct run_result *result);
 
 /* A diagnosis has decided what the run could only note: the outages of the loads that its arms
  * continue. Those that the `longer` run has too stay, unless it is NULL. */

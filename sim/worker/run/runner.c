@@ -421,6 +421,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
         .flows = &world->flows,
         .replicas = &replicas,
         .start_ns = startup_duration_ns(world),
+        .final_error = world->final_error,
         .has_lost_program = limit_note_has_lost_program(world),
     };
     do {
@@ -436,6 +437,9 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     add_calls(world, result);
     usage_export(world, result);
     observations_export(world, reference, result);
+    if (world->flows.count == 0 && world->spec->load_count == 1 && !world->spec->fleet.is_asked) {
+        observations_add_stop(world, judge_final_stop(runner->judge), result);
+    }
     add_notes(world, result);
     cause_export(runner, result);
     reference_run_free(reference);
@@ -451,6 +455,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     idle_costs_export(world, result);
     certificate_doubt_review(world, result);
     limit_note_discard(world, result);
+    result->is_unbooted = world->is_startup_cut;
     runner_finish_unjudged(runner);
 }
 

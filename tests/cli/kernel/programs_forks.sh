@@ -200,10 +200,10 @@ END
 # The recheck runs each arm from its beginning.
 expect_outcome 1 '.cells[0].arms.metastable == 1' -- counted run storm.yaml --recheck 100%
 forked_opens=$(cat opens)
-# A command changes what the programs do, and only one arm has checks, so no arm is forked.
+# A command changes what the programs do, and only the trigger arm has checks, so the others must repeat its past.
 expect_outcome 1 '.cells[0].arms.metastable == 1' -- counted run storm.yaml --recheck 100% \
     --set 'checks=[{always: {command: "true", name: alive, every: 1s}}]'
-holds 'forks save the starts of the doubled arm and of the probe' [ $((forked_opens + 2)) -le "$(cat opens)" ]
+holds 'the longer arms fork from the trigger arm' [ "$forked_opens" -lt "$(cat opens)" ]
 # Every arm evaluates assertions, whether or not a check lists them.
 expect_outcome 1 '.cells[0].arms.metastable == 1' -- counted run storm.yaml --recheck 100% --set 'checks=[always: antithesis]'
 holds 'assertions prevent no fork' [ "$forked_opens" -eq "$(cat opens)" ]

@@ -53,6 +53,37 @@ last_rate()
     echo "(SELECT sum FROM gauge WHERE name GLOB 'squall.loop *' AND node GLOB '$1' ORDER BY t_ns DESC)"
 }
 
+# --------------------------------------------------------------------------------------------- outage test
+cat >outage.yaml <<'END'
+squall: 2
+name: outage
+time: {warmup: 0s}
+system:
+  groups:
+    - name: n1
+      model: process
+      nodes: 1
+      options:
+        requires: {redis-server: redis-server}
+        environment: {LIMIT: 64kb}
+        files: &files
+          redis.conf: "protected-mode no\nsave ''\nrdbcompression no\nrepl-diskless-sync-delay 0\nhz 2\nrepl-backlog-size 16kb\n"
+        setup: [sh, -ec, 'redis-server --enable-debug-command yes & sleep 1; redis-cli debug populate 400 key 1000; redis-cli shutdown save; wait']
+        command: [sh, -c, exec redis-server redis.conf --client-output-buffer-limit replica $LIMIT 0 0]
+        ready: {port: 6379}
+    - name: n2
+      model: process
+      nodes: 1
+      options: {files: *files, command: [redis-server, redis.conf, --replicaof, n1-1, 6379], ready: {log: Finished with success}}
+network: {default: {bandwidth: 500kbit}, clients: {bandwidth: unlimited}}
+load:
+  writes: {rate: 6/s, target: n1, workload: {recordCount: 10, updateProportion: 100%, valueSize: 4KB}}
+outages: {case: partition-n2}
+seeds: 1
+END
+expect_outcome 1 "$metastable" "$named" -- run outage.yaml --recheck 0%
+expect 0 -- run outage.yaml --recheck 0% --set system.groups.n1.options.environment.LIMIT=4mb
+
 # ------------------------------------------------------------------------------------------- recovery test
 expect_outcome 1 "$metastable" "$named" '.cells[0].arms.metastable == 1' -- run test.yaml --recheck 100% --out loop
 stored loop "SELECT min(goodput_ratio) > 0.99 FROM arm"

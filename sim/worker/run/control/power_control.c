@@ -11,7 +11,7 @@
 
 #include "sim/fault/fault.h"
 #include "sim/spec/fault_power.h"
-#include "sim/spec/threshold.h"
+#include "sim/spec/part.h"
 #include "sim/worker/run/repetition.h"
 
 #define RETEST_SEED 1
@@ -20,12 +20,8 @@
  */
 static bool can_retest(const struct run_spec *spec)
 {
-    bool has_counter = false;
-    for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        has_counter = has_counter || spec->thresholds[i].limit.metric == THRESHOLD_COUNTER;
-    }
-    return spec->check_count > 0 && !has_counter && !spec->metastability.is_asked &&
-           spec->renewal.chance == 0;
+    return spec->check_count > 0 && !part_has_threshold(spec, THRESHOLD_COUNTER) &&
+           !spec->metastability.is_asked && spec->renewal.chance == 0;
 }
 
 static bool was_lucky(const struct world *world)
