@@ -50,7 +50,7 @@ SAMPLED_KEYS = ('time.*', 'outages.*', 'metastability.*')
 SAMPLED_REPLICAS = ('redis', 'postgres/healthy', 'postgres/paused-replay', 'redis-sentinel/fails-over',
                     'redis-cluster/healthy', 'etcd/fails-over', 'consul/healthy')
 # A collapse and a recovery of each system, trouble and question.
-SAMPLED_COLLAPSES = '1,3,5,6,12,13,14,16,24,28,45,48,53,97,247,253,270'
+SAMPLED_COLLAPSES = '1,3,5,6,12,13,14,16,24,28,45,48,53,97,247,253,270,311,381'
 SAMPLED_LIBRARIES = ('redis-py-idle', 'requests-token')
 # The fresh draws of each generated test, and the scenarios of each half of the comparison, in `change`
 DRAWS = {'verdicts': 40, 'data': 8, 'collapses': 24, 'commands': 15}
@@ -212,12 +212,12 @@ def extra_items(build, squall, extra):
     yield script('sample/keys', 'tests/keys/keys.py', f'{squall}-bounded', *SAMPLED_KEYS, source='', **bounded)
     yield script('sample/matrix', 'tests/matrix/matrix.py', squall, 'register', 'queue', source='',
                  targets=('all', 'matrix-programs'))
-    yield script('verdicts/sample', 'tests/verdicts/verdicts.py', squall, '1..100')
+    yield script('verdicts/sample', 'tests/verdicts/verdicts.py', squall, '1..100,165')
     yield simulation('verdicts/all', 'tests/verdicts/verdicts.py', squall, '1..300', source='')
     yield script('verdicts/delayed', 'tests/verdicts/verdicts.py', squall, '1..10,12,63', '--lasting-delay', source='')
     yield script('verdicts/data', 'tests/verdicts/verdicts.py', squall, '100001..100024', source='')
     yield script('collapses/sample', 'tests/verdicts/collapses.py', squall, SAMPLED_COLLAPSES)
-    yield simulation('collapses/all', 'tests/verdicts/collapses.py', squall, '1..300', source='')
+    yield simulation('collapses/all', 'tests/verdicts/collapses.py', squall, '1..400', source='')
     for kind in ('model', 'plugin', 'program'):
         yield script(f'shrunk/{kind}s', 'tests/bugs/shrunk.py', squall, f'{kind}/*', targets=('all', 'planted'),
                      covers=(RUNS, 'sim/search/', 'sim/cli/cmd_shrink', 'analysis/doubt/regression'))

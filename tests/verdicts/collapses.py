@@ -9,6 +9,8 @@ healthy without that spike, has collapsed. The laws are:
 1. A collapse never passes, and nearly always fails. A timely recovery passes, without a finding about recovery.
 2. A check or a threshold turns no other verdict into PASS, unless it explicitly allows the final state.
 3. A model, a plugin and a program that behave alike get the same verdict. So do a fault and stages with the same load.
+4. A system that keeps relapsing does not pass, and a queue without retries is never metastable.
+5. A longer time limit turns no recovery into a failure. A key without a deadline or tolerance changes no recovery time.
 """
 import argparse
 import collections
@@ -30,6 +32,7 @@ import report  # noqa: E402
 from verdicts import CROSSED, FAIL, PASS, ROOT, UNKNOWN, VERDICTS, has_programs, parse_numbers, write  # noqa: E402
 
 COLLAPSE, RECOVERY, NEITHER = 'collapse', 'recovery', 'neither'
+RELAPSES = 'relapses'  # that recur until the end, and that the short run shows
 LATE = 'late'  # a recovery that clearly misses a written deadline
 PERIOD_S = 5  # of the time series
 WARMUP_S = 5
@@ -37,6 +40,7 @@ TAIL_S = 100  # the end of the long run, which shows the final state
 COLLAPSED_SHARE_MAX = 0.05  # lower than every drawn threshold, so none of them allows a collapse
 SLOW_RECOVERY_S_MAX = 120
 MARGIN_S = 10  # between a recovery and a deadline that it clearly meets or misses
+ADDED_S = 45  # to the time limit, for law 5
 FAILED_PERCENT_MIN = 95
 DRAWS_WITH_BOTH_TRUTHS = 15  # so many must include a collapse and a recovery
 RECOVERY_FINDINGS = {'metastable', 'permanent', 'degraded', 'unstable', 'did-not-recover', 'recovers',
@@ -46,6 +50,10 @@ MISTAKES = {'error': 'runs got no verdict',
             'wrong-pass': 'collapses passed',
             'false-finding': 'timely recoveries got a finding about recovery',
             'false-alarm': 'timely recoveries did not pass',
+            'passed-relapses': 'systems with relapses passed',
+            'false-loop': 'queues without retries were metastable',
+            'limit-differs': 'recoveries did not pass with a longer time limit',
+            'time-differs': 'recovery times changed with a key that has no deadline or tolerance',
             'turned-pass': 'questions turned another verdict into PASS',
             'system-differs': 'verdicts differ between a model, a plugin and a program',
             'load-differs': 'verdicts differ between a fault and stages'}
@@ -58,7 +66,8 @@ class Run:
     status: int
     objections: list  # the claims that failed or are unknown
     series: list
-    fault_ends_s: list  # with None for a fault that never ended, other than the harmless delay
+    fault_ends_s: list  # with None for a fault that never ended, other than the lasting ones
+    recovery_ns: int = None
 
 
 @dataclasses.dataclass
@@ -81,7 +90,7 @@ class Answer:
     laws: dict = dataclasses.field(default_factory=dict)  # whether each mistake that was possible was made
 
     def expected(self):
-        """COLLAPSE, RECOVERY if that was timely, LATE, or NEITHER."""
+        """COLLAPSE, RECOVERY if that was timely, LATE, RELAPSES or NEITHER."""
         if self.truth.kind != RECOVERY:
             return self.truth.kind
         deadline_s = self.drawn.deadline_s(self.question)
@@ -133,7 +142,8 @@ def find_truth(drawn, long_run, control):
     healthy_s = sick_until_s(drawn, long_run.series)
     if healthy_s <= overloads.LONG_S - TAIL_S:
         return Truth(RECOVERY, final_share, max(0, healthy_s - end_s))
-    return Truth(NEITHER, final_share)
+    shows_relapse = drawn.twist == 'relapse' and end_s + drawn.twist_s <= drawn.steady_s
+    return Truth(RELAPSES if shows_relapse else NEITHER, final_share)
 
 
 def read_results(path):
@@ -142,9 +152,10 @@ def read_results(path):
         series = results.execute(
             'SELECT t_ns / :ns * :s, sum(offered), sum(ok), sum(failed), coalesce(max(p99_ns), 0) / 1e6 '
             'FROM window GROUP BY 1 ORDER BY 1', {'ns': PERIOD_S * 10**9, 's': PERIOD_S}).fetchall()
-        ends = results.execute('SELECT end_ns / 1e9 FROM fault WHERE name != ? ORDER BY ord',
-                               [overloads.LASTING_DELAY['name']])
-        return [Period(*row) for row in series[:-1]], [end_s for end_s, in ends]
+        ends = results.execute('SELECT end_ns / 1e9 FROM fault WHERE name NOT IN (?, ?) ORDER BY ord',
+                               [overloads.LASTING_DELAY['name'], overloads.LOST_FOLLOWER['name']]).fetchall()
+        recovery_ns, = results.execute('SELECT recovery_ns FROM run').fetchone()
+        return [Period(*row) for row in series[:-1]], [end_s for end_s, in ends], recovery_ns
 
 
 def simulate(squall, directory, name, drawn, document):
@@ -199,6 +210,11 @@ def apply_truth(answer):
     if answer.expected() == RECOVERY:
         answer.laws['false-finding'] = bool(answer.findings())
         answer.laws['false-alarm'] = answer.run.status != PASS and not answer.is_excused()
+    share = answer.drawn.demanded_share(answer.question)
+    if answer.expected() == RELAPSES and (share is None or answer.truth.final_share < share):
+        answer.laws['passed-relapses'] = answer.run.status == PASS
+    if answer.drawn.policy == 'none' and answer.drawn.system in overloads.QUEUES and answer.drawn.twist != 'relapse':
+        answer.laws['false-loop'] = any('metastable' in (claim['name'], claim['topic']) for claim in answer.findings())
 
 
 def compare_questions(answer, unasked):
@@ -208,6 +224,17 @@ def compare_questions(answer, unasked):
     if (answer.question not in ('none', 'faultMix') and answer.truth.kind == unasked.truth.kind
             and unasked.run.status != PASS and not is_allowed):
         answer.laws['turned-pass'] = answer.run.status == PASS
+    is_neutral = (answer.question in ('safety', 'metastability') and not answer.drawn.deadline_s(answer.question)
+                  and not overloads.changes_run(answer.drawn, answer.question))
+    if is_neutral and answer.run.status == unasked.run.status == PASS:
+        answer.laws['time-differs'] = answer.run.recovery_ns != unasked.run.recovery_ns
+
+
+def compare_limits(squall, directory, unasked):
+    if unasked.truth.kind == RECOVERY and unasked.run.status == PASS:
+        longer = overloads.lengthened(unasked.drawn, ADDED_S)
+        run = simulate(squall, directory, 'longer', longer, overloads.scenario(longer, 'none', 'longer'))
+        unasked.laws['limit-differs'] = run.status != PASS
 
 
 def compare_twins(answer, twin):
@@ -226,6 +253,7 @@ def examine(squall, directory, drawn):
     """Returns the draw's answers, and then those of each twin."""
     report.clear(directory)
     answers = ask(squall, directory / label(drawn), drawn, drawn.questions)
+    compare_limits(squall, directory / label(drawn), answers['none'])
     # The mix draws other faults for another system.
     shared = [question for question in drawn.questions if question != 'faultMix']
     twins = [ask(squall, directory / label(twin), twin, shared) for twin in drawn.twins()]
@@ -247,6 +275,7 @@ def build(tools):
 
 def describe(drawn):
     traits = ['ramp'] if drawn.ramps_down else []
+    traits += [drawn.twist] if drawn.twist else []
     if drawn.lasting_delay_s is not None:
         traits.append(f'1ms@{drawn.lasting_delay_s}')
     times = f'{drawn.at_s}..{drawn.end_s}/{drawn.limit_s}s'
@@ -274,7 +303,7 @@ def print_matrix(answers):
               f'{passed:>12}{sum(answer.is_excused() for answer in timely):9}')
     draws = [answer for answer in answers if answer.question == 'none']
     print()
-    for kind in (COLLAPSE, RECOVERY, NEITHER):
+    for kind in (COLLAPSE, RECOVERY, RELAPSES, NEITHER):
         own = [answer.drawn for answer in draws if answer.truth.kind == kind]
         print(f'{kind}: {len(own)} draws')
         for names, values in ((overloads.SYSTEMS, [drawn.system for drawn in own]),

@@ -15,6 +15,10 @@ TROUBLES = SPIKES + ('pause', 'delay', 'loss', 'kill')
 QUESTIONS = ('none', 'safety', 'threshold', 'eventually', 'metastability', 'faultMix')
 POLICIES = ('none', 'plain', 'backoff', 'preset', 'budget')
 PRESETS = ('naive', 'naive', 'naive', 'grpc', 'aws-standard', 'envoy', 'finagle', 'dotnet')
+TWISTS = ('relapse', 'lost-follower', 'slow-restart', 'busy')
+PLAIN_NUMBER_MAX = 300  # half of the higher numbers have a twist
+LOST_FOLLOWER = {'name': 'lost', 'kind': 'NodeChaos', 'action': 'kill', 'selector': {'role': 'follower'},
+                 'duration': 'forever'}
 EVENTUALLY_SHARE = 0.9
 METASTABILITY_SHARE = 0.95  # the default of `metastability.recovered`
 
@@ -44,6 +48,8 @@ class Draw:
     within_s: int  # the deadline of `eventually`, or None if the run leaves too little time
     has_within: bool  # `metastability` has that deadline too
     twin_system: str
+    twist: str = None
+    twist_s: int = 0  # the period of the relapses, the time of the loss, or the length of a restart
 
     def twins(self):
         """The draws that differ only in the implementation of the queue, or in how the same spike is written."""
@@ -76,7 +82,7 @@ def draw_client(rng, policy, timeout_ms):
     return {**client, 'deadline': 'none', 'retry': retry}
 
 
-def draw(number):
+def draw_plain(number):
     rng = random.Random(f'overload {number}')
     system = rng.choice(QUEUES + ('plugin', 'program') + STORES)
     trouble = rng.choice(TROUBLES)
@@ -109,7 +115,27 @@ def draw(number):
         twin_system=rng.choice([other for other in QUEUES if other != system]) if system in QUEUES else None)
 
 
+def draw(number):
+    drawn = draw_plain(number)
+    rng = random.Random(f'twist {number}')
+    if number <= PLAIN_NUMBER_MAX or rng.random() < 0.5:
+        return drawn
+    twist = rng.choice(TWISTS)
+    no_retries = {'policy': 'none', 'client': draw_client(rng, 'none', drawn.timeout_ms)}
+    restarted = {'system': 'program', 'twin_system': None, 'trouble': 'kill', 'edge_s': 0}
+    queue, other = rng.sample(QUEUES, 2)
+    changes = {
+        'relapse': {**restarted, **no_retries, 'twist_s': rng.randint(8, 16)},
+        'lost-follower': {'system': 'raft-sqlite', 'twin_system': None, 'twist_s': rng.randint(6, drawn.end_s + 3)},
+        'slow-restart': {**restarted, 'twist_s': rng.choice((5, 10, 20, 40))},
+        'busy': {**no_retries, 'system': queue, 'twin_system': other,
+                 'rate': int(rng.uniform(0.72, 0.96) * 1000 / drawn.service_ms)},
+    }[twist]
+    return dataclasses.replace(drawn, twist=twist, **changes)
+
+
 def system_of(drawn):
+    restart = [str(drawn.twist_s if drawn.twist == twist else 0) for twist in ('slow-restart', 'relapse')]
     service = f'{drawn.service_ms}ms'
     unbounded = {'queue': {'limit': 1000000}}
     costly = {'cores': 1, 'cpu': {'perOperation': service}}
@@ -118,8 +144,8 @@ def system_of(drawn):
                    'options': {'serviceTime': service, 'serviceLaw': 'deterministic'}},
         'plugin': {'model': '../../tools/queue.so', 'nodes': 1, 'host': {**costly, **unbounded}},
         'program': {'model': 'process', 'nodes': 1,
-                    'options': {'command': ['../../tools/queue', str(drawn.service_ms)], 'protocol': 'http', 'port': 80,
-                                'ready': {'port': 80}, 'cpuPerRequest': '10us'}},
+                    'options': {'command': ['../../tools/queue', str(drawn.service_ms), *restart], 'protocol': 'http',
+                                'port': 80, 'ready': {'port': 80}, 'cpuPerRequest': '10us'}},
         'sqlite-single': {'model': 'sqlite-single', 'nodes': 1, 'host': costly},
         'primary-backup': {'model': 'primary-backup', 'nodes': 3, 'host': costly},
         'raft-sqlite': {'model': 'raft-sqlite', 'nodes': 3, 'host': {**costly, 'cores': 2},
@@ -172,6 +198,8 @@ def faults_of(drawn):
         faults.append({'name': 'trouble', **fault, 'at': f'{drawn.at_s}s', 'duration': f'{drawn.end_s - drawn.at_s}s'})
     if drawn.lasting_delay_s is not None:
         faults.append({**LASTING_DELAY, 'at': f'{drawn.lasting_delay_s}s'})
+    if drawn.twist == 'lost-follower':
+        faults.append({**LOST_FOLLOWER, 'at': f'{drawn.twist_s}s'})
     return faults
 
 
@@ -209,6 +237,10 @@ def changes_run(drawn, question):
 def prolonged(drawn):
     """The same draw, with its last steady rate held for the long run."""
     return dataclasses.replace(drawn, steady_s=LONG_S, limit_s=LONG_S)
+
+
+def lengthened(drawn, added_s):
+    return dataclasses.replace(drawn, steady_s=drawn.steady_s + added_s, limit_s=drawn.limit_s + added_s)
 
 
 def untroubled(drawn):

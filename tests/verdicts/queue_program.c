@@ -1,19 +1,25 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A queueing server as an HTTP program. Its argument is the service time in milliseconds. It serves
- * one request at a time in the order of arrival, also if the request's client has gone. Every
- * request is small enough to arrive in one read. */
+ * A queueing server as an HTTP program. It serves one request at a time in the order of arrival,
+ * also if the request's client has gone. Every request is small enough to arrive in one read.
+ *
+ *   queue SERVICE_MS RESTART_S PERIOD_S
+ *
+ * A restart takes RESTART_S. After it, the server fails for the last 3 s of each PERIOD_S, unless
+ * that is 0. */
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
-enum { QUEUE_MAX = 1 << 20, DESCRIPTORS_MAX = 4096, EVENTS_MAX = 64 };
+enum { QUEUE_MAX = 1 << 20, DESCRIPTORS_MAX = 4096, EVENTS_MAX = 64, RELAPSE_MS = 3000 };
 
 /* A descriptor's generation counts its closes, so that no later client gets an old response. */
 struct request {
@@ -74,18 +80,28 @@ static void receive(int client)
     }
 }
 
-static void respond(void)
+static void respond(bool is_sick)
 {
-    static const char response[] = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
+    const char *response = is_sick ? "HTTP/1.1 500 No\r\nContent-Length: 2\r\n\r\nno"
+                                   : "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
     const struct request request = queue[served++ % QUEUE_MAX];
     if (request.generation == generations[request.client]) {
-        send(request.client, response, sizeof(response) - 1, MSG_NOSIGNAL);
+        send(request.client, response, strlen(response), MSG_NOSIGNAL);
     }
 }
 
 int main(int count, char **arguments)
 {
-    const int64_t service_ms = count > 1 ? strtoll(arguments[1], NULL, 10) : 0;
+    if (count != 4) {
+        die();
+    }
+    const bool is_restart = open("started", O_CREAT | O_EXCL, 0600) < 0;
+    const int64_t service_ms = strtoll(arguments[1], NULL, 10);
+    const int64_t period_ms = is_restart ? 1000 * strtoll(arguments[3], NULL, 10) : 0;
+    if (is_restart) {
+        sleep((unsigned)strtoul(arguments[2], NULL, 10));
+    }
+    const int64_t started_ms = now_ms();
     const int listener = listen_on_port();
     poller = epoll_create1(0);
     watch(listener);
@@ -94,7 +110,7 @@ int main(int count, char **arguments)
         const bool is_busy = served < arrived;
         const int64_t left_ms = due_ms - now_ms();
         if (is_busy && left_ms <= 0) {
-            respond();
+            respond(period_ms > 0 && (now_ms() - started_ms) % period_ms >= period_ms - RELAPSE_MS);
             /* Counting from now keeps a pause from serving requests. */
             due_ms = now_ms() + service_ms;
             continue;
