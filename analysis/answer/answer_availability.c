@@ -159,12 +159,8 @@ bool answer_availability(struct answering *answering)
         }
     }
     if (question->objective != NULL && question_point_count(question) == 1 &&
-        focus->crossed == NULL) {
-        answer_head(answering, "that %s %s",
-                    focus->is_failed ? "misses"
-                    : focus->is_open ? "may miss"
-                                     : "meets",
-                    question->objective);
+        focus->crossed == NULL && !focus->is_failed && !focus->is_open) {
+        answer_head(answering, "that meets %s", question->objective);
     }
     for (uint32_t i = 0; i < answering->outcome->downtime_count; i++) {
         if (answering->outcome->downtimes[i].is_loss) {

@@ -17,6 +17,10 @@ static const char *detail(struct arena *arena, const char *message)
 static const char *threshold_clause(struct answering *answering, const struct outcome_claim *claim)
 {
     struct arena *arena = answering->arena;
+    if (strcmp(claim->topic, OUTCOME_OBJECTIVE) == 0) {
+        return arena_printf(arena, "the objective of %s is %s",
+                            claim->name + strlen(OUTCOME_OBJECTIVE ": "), claim->observed);
+    }
     if (claim->status == EXIT_THRESHOLD) {
         return arena_printf(arena, "the threshold '%s' was crossed (observed: %s)", claim->name,
                             claim->observed);
@@ -101,11 +105,11 @@ static const char *baseline_clause(struct answering *answering, const struct out
 {
     const char *name = answering->asked->baseline->name;
     if (strcmp(claim->topic, "runs") != 0) {
-        return arena_printf(answering->arena, "%s got worse than in the baseline '%s': %s",
-                            claim->cell == OUTCOME_WHOLE
-                                ? arena_printf(answering->arena, "'%s'", claim->name)
-                                : claim->name,
-                            name, claim->observed);
+        return arena_printf(
+            answering->arena, "%s %s worse than in the baseline '%s': %s",
+            claim->cell == OUTCOME_WHOLE ? arena_printf(answering->arena, "'%s'", claim->name)
+                                         : claim->name,
+            claim->status == EXIT_UNKNOWN ? "may be" : "got", name, claim->observed);
     }
     const char *obstacles = answering->outcome->baseline_obstacles;
     return arena_printf(answering->arena, "the comparison with the baseline '%s' is incomplete: %s",

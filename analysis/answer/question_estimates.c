@@ -6,7 +6,7 @@
 #include "analysis/answer/answering.h"
 #include "analysis/answer/failure_rates.h"
 #include "analysis/answer/question_build.h"
-#include "analysis/figures/downtime.h"
+#include "analysis/figures/error_budget.h"
 #include "analysis/figures/setting_names.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -323,9 +323,6 @@ static void add_thresholds(const struct deriving *of)
     }
 }
 
-/* An estimate meets the objective if its expected failed requests, or its downtime, fit the error
- * budget. A bound on the wrong side decides nothing, and neither does an interval around the
- * budget. That of episodes is exempt, because it allows for outages that none has shown. */
 static void add_objective(const struct deriving *of)
 {
     struct question *question = of->question;
@@ -338,22 +335,14 @@ static void add_objective(const struct deriving *of)
             continue;
         }
         const double target = ldexp((double)objective->target, -32);
-        const double spent_s = objective->is_by_time || isnan(row->failed.value)
-                                   ? row->seconds.value
-                                   : row->failed.value;
-        const double budget_s = downtime_s_per_year(1 - target);
-        const bool fits = spent_s <= budget_s;
-        const bool is_close = row->sums->method != ESTIMATE_DECOMPOSE &&
-                              row->seconds.low < budget_s && budget_s < row->seconds.high;
-        const bool is_known = !isnan(spent_s) && !is_close &&
-                              !(fits ? downtime_is_lower_bound(row) : row->seconds.is_bound);
         const char *name = arena_printf(of->arena, "the objective of %.7g%% %s", 100 * target,
                                         objective->is_by_time ? "uptime" : "successful requests");
         question->objective = question->objective == NULL || strcmp(question->objective, name) == 0
                                   ? name
                                   : "the objective";
-        figure->is_failed |= is_known && !fits;
-        figure->is_open = !figure->is_failed && (figure->is_open || !is_known);
+        const enum budget_state state = error_budget_state(row, objective);
+        figure->is_failed |= state == BUDGET_MISSED;
+        figure->is_open = !figure->is_failed && (figure->is_open || state == BUDGET_UNDECIDED);
     }
 }
 

@@ -15,6 +15,10 @@
  * Cells share a seed's randomness, so seeds are counted, and not runs. Seeds that share a boot
  * count as one.
  *
+ * Fewer than 7 seeds make no change significant. A quantity is then worse if each of at least 3
+ * seeds shows a similar and large change, such as twice the latency. Any other change of its mean
+ * by a quarter, or by a tenth for a share or a rate, leaves the comparison undecided.
+ *
  * An availability estimate has its own confidence interval, so one seed is enough to compare it. */
 #include "analysis/claims/pairs.h"
 #include "analysis/figures/downtime.h"
@@ -31,6 +35,7 @@
 #define RISK_CHECKS     (1.0 / 32)
 #define RISK_MEASURED   (BASELINE_RISK - RISK_CHECKS)
 #define SEEDS_MIN       7    /* fewest seeds for a significant difference: 2 / 2^7 */
+#define SEEDS_EVIDENT   3    /* fewest seeds for a change that needs no test */
 #define HINT            .05  /* a difference that is so rare by itself is worth more seeds, ... */
 #define HINT_CHECKS     .25  /* ... as are two seeds that violate a check where none did */
 #define DEFECTS_SEEN    9.15 /* mean count that gives at least 5 in 19 of 20 cases */
@@ -51,6 +56,8 @@ struct change {
     double value;  /* by how much: of a share the difference, else relative to what it was */
     struct interval interval;
     uint64_t needed; /* seeds that would tell; 0: it is told */
+    bool is_evident; /* it is worse without a test */
+    bool may_matter; /* it is unclear, and too large to pass */
 };
 
 struct changes {
@@ -177,6 +184,33 @@ static bool is_too_few(const struct changes *changes, const struct compared *com
     return compared->now != compared->before && (seeds < SEEDS_MIN || compared->pairs < SEEDS_MIN);
 }
 
+/* The worsening of one run that counts as large. A recovery often takes no time at all. */
+static double large_step(const struct compared *compared)
+{
+    const double mean = compared->before / (double)compared->pairs;
+    const bool is_recovery = compared->quantity->allowed == SPEC_BASELINE_RECOVERY;
+    return compared->quantity->is_more_better
+               ? mean * VERDICT_CHANGE_ONE_IN / VERDICT_MILD_ONE_IN
+               : fmax(mean, is_recovery ? VERDICT_CHANGE_ONE_IN * (double)VERDICT_RELAPSE_NS : 0);
+}
+
+static bool is_evident(const struct changes *changes, uint32_t place)
+{
+    const struct pairs *pairs = &changes->pairs;
+    const struct compared *compared = vec_at(&pairs->compared, place);
+    const double runs = (double)compared->pairs / pairs->seeds.count; /* of one seed */
+    double least = INFINITY;
+    double most = 0;
+    for (uint32_t i = 0; i < pairs->seeds.count; i++) {
+        const double rise = pairs->differences[((size_t)i * pairs->compared.count) + place] / runs;
+        const double step = compared->quantity->is_more_better ? -rise : rise;
+        least = fmin(least, step);
+        most = fmax(most, step);
+    }
+    return pairs->seeds.count >= SEEDS_EVIDENT && pairs->alike == 0 &&
+           least >= large_step(compared) && VERDICT_UNUSUAL_FACTOR * least >= most;
+}
+
 static struct change change_of(const struct changes *changes, uint32_t place)
 {
     const struct compared *compared = vec_at(&changes->pairs.compared, place);
@@ -189,8 +223,12 @@ static struct change change_of(const struct changes *changes, uint32_t place)
     } else if (answer->together <= RISK_MEASURED) {
         change.word = is_worse(compared) ? WORD_WORSE : WORD_BETTER;
     } else if (is_too_few(changes, compared)) {
-        change.word = WORD_UNCLEAR;
-        change.needed = SEEDS_MIN * changes->pairs.block;
+        const double step = fabs(compared->now - compared->before) / (double)compared->pairs;
+        change.may_matter = compared->quantity != NULL && is_worse(compared) &&
+                            VERDICT_CHANGE_ONE_IN * step >= large_step(compared);
+        change.is_evident = change.may_matter && is_evident(changes, place);
+        change.word = change.is_evident ? WORD_WORSE : WORD_UNCLEAR;
+        change.needed = change.is_evident ? 0 : SEEDS_MIN * changes->pairs.block;
     } else if (compared->quantity != NULL && answer->alone <= HINT && is_worse(compared)) {
         const double rare = isfinite(changes->critical) ? changes->critical : SCORE_RARE;
         const double factor = fmax(rare + SCORE_LOST, answer->score) / answer->score;
@@ -235,6 +273,11 @@ static const char *write_change(const struct changes *changes, const struct chan
     if (change->word == WORD_SAME) {
         return "";
     }
+    if (change->is_evident) {
+        return isfinite(change->value)
+                   ? arena_printf(arena, ": %s, in every seed", write_percent(arena, change->value))
+                   : ", in every seed";
+    }
     /* The interval ignores the other comparisons and is too narrow for a few seeds, so it can
      * exclude 0 although the change is not significant. */
     if (isfinite(change->value) && change->word == WORD_UNCLEAR) {
@@ -275,7 +318,11 @@ static void claim(const struct changes *changes, uint32_t place)
     } else {
         const int64_t allowed = judging->asked->cells[compared->cell]
                                     .spec->baseline_allows[compared->quantity->allowed];
-        is_allowed = allowed == INT64_MAX || fabs(change.value) <= (double)allowed / 1e6;
+        const double whole = threshold_is_share(&compared->quantity->as) ? (double)compared->pairs
+                                                                         : compared->before;
+        const double value =
+            isnan(change.value) ? (compared->now - compared->before) / whole : change.value;
+        is_allowed = allowed == INT64_MAX || fabs(value) <= (double)allowed / 1e6;
         observed = arena_printf(arena, "%s (mean of the runs), %s before%s",
                                 write_value(arena, compared, compared->now),
                                 write_value(arena, compared, compared->before), amount);
@@ -291,7 +338,10 @@ static void claim(const struct changes *changes, uint32_t place)
                                .interval = change.interval,
                                .needed = change.needed,
                                .boots_needed = boots_of(changes, change.needed),
-                               .status = is_bad && !is_allowed ? EXIT_THRESHOLD : EXIT_HELD,
+                               .status = is_allowed          ? EXIT_HELD
+                                         : is_bad            ? EXIT_THRESHOLD
+                                         : change.may_matter ? EXIT_UNKNOWN
+                                                             : EXIT_HELD,
                                .is_expected = is_bad && is_allowed,
                                .is_open = change.word == WORD_UNCLEAR,
                                .replay = is_bad ? write_replay(judging, compared) : "",
@@ -505,9 +555,9 @@ static void claim_pairs(const struct changes *changes)
     const bool tests_runs = pairs->seeds.count > 0 && !compares_only_downtime(changes);
     const bool is_few = tests_runs && seeds < SEEDS_MIN;
     const char *power =
-        is_few
-            ? arena_printf(arena, "No change of a metric can be significant with fewer than %d %s.",
-                           SEEDS_MIN, pairs->block > 1 ? "boots" : "seeds")
+        is_few ? arena_printf(arena,
+                              "Only a large change of a metric is detected with fewer than %d %s.",
+                              SEEDS_MIN, pairs->block > 1 ? "boots" : "seeds")
         : !tests_runs ? ""
         : (double)seeds <= DEFECTS_SEEN
             ? "With so few seeds, only a bug that affects nearly all of them is detected."

@@ -329,7 +329,7 @@ static const char *gap_of(const struct effect *effect)
     switch (effect->reach) {
     case FAULT_WAITED:
     case FAULT_REACH_COUNT:
-        return "not-injected";
+        return OUTCOME_NOT_INJECTED;
     case FAULT_DREW_NOBODY:
     case FAULT_NO_NODE:
     case FAULT_NO_TARGET:

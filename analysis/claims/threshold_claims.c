@@ -6,6 +6,7 @@
 #include "analysis/figures/compare.h"
 #include "analysis/figures/crossing.h"
 #include "analysis/figures/downtime.h"
+#include "analysis/figures/error_budget.h"
 #include "analysis/figures/replay_commands.h"
 #include "analysis/fleet/data_loss.h"
 #include "analysis/fleet/decompose_store.h"
@@ -298,6 +299,40 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
     threshold_data_release(&scoped);
 }
 
+/* A sweep looks for a configuration that meets the objective, so one is enough. */
+static void judge_objective(struct judging *judging)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct spec_objective *stated = NULL;
+    enum budget_state best = BUDGET_MISSED;
+    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
+        const struct spec_objective *objective = &judging->asked->cells[i].spec->fleet.objective;
+        if (objective->is_stated) {
+            const enum budget_state state = error_budget_of_cell(judging->outcome, i, objective);
+            best = state < best ? state : best;
+            stated = objective;
+        }
+    }
+    if (stated == NULL || best == BUDGET_MET || judging->outcome->downtime_count == 0) {
+        return;
+    }
+    const char *text = error_budget_objective(arena, stated);
+    const bool is_missed = best == BUDGET_MISSED;
+    judging_claim(judging,
+                  (struct outcome_claim){
+                      .kind = OUTCOME_THRESHOLD,
+                      .cell = OUTCOME_WHOLE,
+                      .topic = OUTCOME_OBJECTIVE,
+                      .name = arena_printf(arena, OUTCOME_OBJECTIVE ": %s", text),
+                      .observed = !is_missed                       ? "not confirmed"
+                                  : judging->asked->cell_count > 1 ? "missed by every configuration"
+                                                                   : "missed",
+                      .value = NAN,
+                      .status = is_missed ? EXIT_THRESHOLD : EXIT_UNKNOWN,
+                      .is_open = !is_missed,
+                  });
+}
+
 void judge_limits(struct judging *judging)
 {
     const struct asked *asked = judging->asked;
@@ -329,4 +364,5 @@ void judge_limits(struct judging *judging)
         }
     }
     free(is_judged);
+    judge_objective(judging);
 }

@@ -4,6 +4,7 @@
  * failure stays a failure, and so does a failure that the scenario expects. */
 #include "analysis/doubt/interference.h"
 
+#include "analysis/figures/error_budget.h"
 #include "analysis/figures/replay_commands.h"
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
@@ -57,7 +58,11 @@ static const char *doubted_estimate(struct judging *judging, uint32_t cell)
             return threshold_named(judging, claim->name);
         }
     }
-    return NULL;
+    const struct spec_objective *objective = &spec->fleet.objective;
+    return objective->is_stated &&
+                   error_budget_of_cell(judging->outcome, cell, objective) == BUDGET_MET
+               ? "the objective"
+               : NULL;
 }
 
 static const char *doubted_by_requests(struct judging *judging, uint32_t cell,
@@ -191,9 +196,16 @@ static bool needs_effect(const struct outcome_claim *claim)
            claim->kind == OUTCOME_UNMET;
 }
 
+/* A fault may have nothing to act on in one configuration. But if its trigger never came, that
+ * configuration has not been tested. */
+bool judging_has_waited(const struct outcome_claim *claim)
+{
+    return claim != NULL && claim->gap != NULL && strcmp(claim->gap, OUTCOME_NOT_INJECTED) == 0;
+}
+
 bool judging_is_excused(const struct judging *judging, const struct outcome_claim *claim)
 {
-    return claim->is_idle && claim->status == EXIT_UNKNOWN &&
+    return claim->is_idle && !judging_has_waited(claim) && claim->status == EXIT_UNKNOWN &&
            (needs_effect(claim) ? judging_has_effect(judging, claim->topic, claim->name)
                                 : is_spared(judging->outcome, claim));
 }

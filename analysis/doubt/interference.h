@@ -44,6 +44,7 @@ bool judging_is_excused(const struct judging *judging, const struct outcome_clai
 /* Applies `accept`, the reach of each kind, and the excuses. It needs all other claims. */
 /* "the group 'db'", or "the system" if the scenario has no groups. */
 const char *judging_group(struct judging *judging, const char *name);
+bool judging_has_waited(const struct outcome_claim *claim);
 void judge_doubts(struct judging *judging);
 /* regression_waivers.c: follows judge_doubts. */
 void judge_regression(struct judging *judging);

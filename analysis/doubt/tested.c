@@ -223,7 +223,7 @@ static void claim_parts(struct testing *testing)
 {
     for (uint32_t i = 0; i < testing->parts.count; i++) {
         struct part *part = vec_at(&testing->parts, i);
-        if (part->state == PART_UNTESTED &&
+        if (part->state == PART_UNTESTED && !judging_has_waited(part->claim) &&
             ((part->is_shared && map_find(&testing->index, cleared_key(part)) != NULL) ||
              (part->claim != NULL && judging_is_excused(testing->judging, part->claim)))) {
             part->state = PART_EXCUSED;

@@ -11,6 +11,39 @@
 
 #define SAVING_SHARE_MIN 0.02 /* of the downtime */
 
+/* An estimate meets the objective if its expected failed requests, or its downtime, fit the error
+ * budget. A bound on the wrong side decides nothing, and neither does an interval around the
+ * budget. That of episodes is exempt, because it allows for outages that none has shown. */
+enum budget_state error_budget_state(const struct outcome_downtime *row,
+                                     const struct spec_objective *objective)
+{
+    const double spent_s =
+        objective->is_by_time || isnan(row->failed.value) ? row->seconds.value : row->failed.value;
+    const double budget_s = downtime_s_per_year(1 - ldexp((double)objective->target, -32));
+    const bool fits = spent_s <= budget_s;
+    const bool is_close = row->sums->method != ESTIMATE_DECOMPOSE && row->seconds.low < budget_s &&
+                          budget_s < row->seconds.high;
+    const bool is_known = !isnan(spent_s) && !is_close &&
+                          !(fits ? downtime_is_lower_bound(row) : row->seconds.is_bound);
+    return !is_known ? BUDGET_UNDECIDED : fits ? BUDGET_MET : BUDGET_MISSED;
+}
+
+enum budget_state error_budget_of_cell(const struct outcome *outcome, uint32_t cell,
+                                       const struct spec_objective *objective)
+{
+    enum budget_state worst = BUDGET_MET;
+    bool has_row = false;
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        const struct outcome_downtime *row = &outcome->downtimes[i];
+        if (row->cell == cell && !row->is_loss) {
+            const enum budget_state state = error_budget_state(row, objective);
+            worst = state > worst ? state : worst;
+            has_row = true;
+        }
+    }
+    return has_row ? worst : BUDGET_UNDECIDED;
+}
+
 const char *error_budget_objective(struct arena *arena, const struct spec_objective *objective)
 {
     const double days = (double)objective->period_ns / 86400e9;

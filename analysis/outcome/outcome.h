@@ -85,6 +85,9 @@ struct outcome_claim {
     const struct vec *moments;
 };
 
+#define OUTCOME_NOT_INJECTED "not-injected" /* the gap of a fault whose trigger never came */
+#define OUTCOME_OBJECTIVE    "objective"    /* the topic of a threshold that stands for it */
+
 /* A crossed threshold that names the run with the worst value. */
 static inline bool outcome_is_crossing(const struct outcome_claim *claim)
 {

@@ -599,7 +599,8 @@ static const struct schema_key availability_keys[] = {
      .type = SCHEMA_PERCENT,
      .object = &objective_object,
      .description = "Service level objective (SLO). squall estimates the chance that one period "
-                    "misses it. Default: 99.9% of the requests in 30 days",
+                    "misses it. If you state one that no configuration meets, it exits with 99. "
+                    "Default: 99.9% of the requests in 30 days",
      .example = "{target: 99.95%, period: 30d}"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
