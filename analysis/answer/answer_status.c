@@ -106,10 +106,13 @@ static const char *baseline_clause(struct answering *answering, const struct out
     const char *name = answering->asked->baseline->name;
     if (strcmp(claim->topic, "runs") != 0) {
         return arena_printf(
-            answering->arena, "%s %s worse than in the baseline '%s': %s",
+            answering->arena, "%s %s worse than in the baseline '%s': %s%s",
             claim->cell == OUTCOME_WHOLE ? arena_printf(answering->arena, "'%s'", claim->name)
                                          : claim->name,
-            claim->status == EXIT_UNKNOWN ? "may be" : "got", name, claim->observed);
+            claim->status == EXIT_UNKNOWN ? "may be" : "got", name, claim->observed,
+            answering->asked->baseline->has_other_engine
+                ? ". Another version of squall has simulated that baseline, so renew it"
+                : "");
     }
     const char *obstacles = answering->outcome->baseline_obstacles;
     return arena_printf(answering->arena, "the comparison with the baseline '%s' is incomplete: %s",

@@ -243,6 +243,11 @@ static struct change change_of(const struct changes *changes, uint32_t place)
 
 /* --------------------------------------------------------------------------------------- claims */
 
+static int status_of_worse(const struct judging *judging)
+{
+    return judging->asked->baseline->has_other_engine ? EXIT_UNKNOWN : EXIT_THRESHOLD;
+}
+
 static const char *write_value(struct arena *arena, const struct compared *compared, double sum)
 {
     char text[64];
@@ -339,7 +344,7 @@ static void claim(const struct changes *changes, uint32_t place)
                                .needed = change.needed,
                                .boots_needed = boots_of(changes, change.needed),
                                .status = is_allowed          ? EXIT_HELD
-                                         : is_bad            ? EXIT_THRESHOLD
+                                         : is_bad            ? status_of_worse(judging)
                                          : change.may_matter ? EXIT_UNKNOWN
                                                              : EXIT_HELD,
                                .is_expected = is_bad && is_allowed,
@@ -387,7 +392,7 @@ static void claim_checks(const struct changes *changes)
             .interval = {NAN, NAN},
             .needed = change.needed,
             .boots_needed = boots_of(changes, change.needed),
-            .status = is_worse ? EXIT_THRESHOLD : EXIT_HELD,
+            .status = is_worse ? status_of_worse(judging) : EXIT_HELD,
             .is_open = !is_worse,
         });
 }
@@ -472,19 +477,20 @@ static void claim_downtime(struct judging *judging, const struct outcome_downtim
         word == WORD_SAME ? ""
                           : arena_printf(arena, " (%s%s)", downtime_change_text(arena, -rise.value),
                                          word == WORD_UNCLEAR ? ", not significant" : ""));
-    judging_claim(judging,
-                  (struct outcome_claim){
-                      .kind = OUTCOME_BASELINE,
-                      .cell = now->cell,
-                      .topic = words[word],
-                      .name = arena_printf(arena, "downtime of %s", now->service),
-                      .observed = observed,
-                      .value = rise.value / year_s,
-                      .interval = {rise.low / year_s, rise.high / year_s},
-                      .status = word == WORD_WORSE && !is_allowed ? EXIT_THRESHOLD : EXIT_HELD,
-                      .is_expected = word == WORD_WORSE && is_allowed,
-                      .is_open = word == WORD_UNCLEAR,
-                  });
+    judging_claim(
+        judging,
+        (struct outcome_claim){
+            .kind = OUTCOME_BASELINE,
+            .cell = now->cell,
+            .topic = words[word],
+            .name = arena_printf(arena, "downtime of %s", now->service),
+            .observed = observed,
+            .value = rise.value / year_s,
+            .interval = {rise.low / year_s, rise.high / year_s},
+            .status = word == WORD_WORSE && !is_allowed ? status_of_worse(judging) : EXIT_HELD,
+            .is_expected = word == WORD_WORSE && is_allowed,
+            .is_open = word == WORD_UNCLEAR,
+        });
 }
 
 /* ------------------------------------------------------------------------- what can be compared */

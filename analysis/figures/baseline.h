@@ -78,8 +78,9 @@ struct baseline {
     const char **obstacles;
     bool *is_sequential;      /* per cell: it ran seeds until a stopping rule was met */
     struct host_speed *hosts; /* per cell */
-    const char *alone; /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */
-    bool is_chosen;    /* the user selected the seeds, so the baseline may have others */
+    const char *alone;     /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */
+    bool has_other_engine; /* it has simulated some cell, so a change may be squall's own */
+    bool is_chosen;        /* the user selected the seeds, so the baseline may have others */
     /* Its availability estimates. Only `cell`, `service` and `seconds` are set. */
     struct outcome_downtime *downtimes;
     uint32_t downtime_count;

@@ -11,7 +11,7 @@ system:
   model: server
   nodes: 1
   options: {serviceTime: 5ms, serviceLaw: deterministic, queueLimit: 10, onFull: reject, errorCost: 2ms}
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 100us, bandwidth: unlimited}
   clients: {latency: 100us, bandwidth: unlimited}

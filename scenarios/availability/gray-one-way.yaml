@@ -9,7 +9,7 @@ description: >
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 100ms}
 system:
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
   groups:
     - name: front
       model: balancer

@@ -14,13 +14,13 @@ system:
       model: fleet
       nodes: 1
       options: {members: 1200, target: manager, grantTime: 10m, renewBefore: 4m, retryDelay: 30s, joinTime: 6m, rejoinTime: 6m}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
       client: {target: manager, timeout: 2m, deadline: none, lateAnswers: ignore, retry: {maxAttempts: 1000000, backoff: none, retryOn: [timeout]}}
     - name: manager
       model: server
       nodes: 1
       options: {serviceTime: 1s, serviceLaw: deterministic, servers: 4, uses: time, target: store, queueLimit: 0, onFull: reject}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
       client: {target: store, timeout: 5s, deadline: none, retry: {maxAttempts: 1}}
     - name: store
       model: server

@@ -12,7 +12,7 @@ system:
   model: server
   nodes: 1
   options: {serviceTime: 1010ms, serviceLaw: deterministic, loadFactor: 0.990099%, uses: time, servers: 100000, queueLimit: 0}
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 0s, bandwidth: unlimited}
   clients: {latency: 0s, jitter: 100ms, distribution: exponential, order: any, bandwidth: unlimited}

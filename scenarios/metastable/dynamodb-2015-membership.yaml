@@ -14,13 +14,13 @@ system:
       model: fleet
       nodes: 20
       options: {members: 60, target: metadata, grantTime: 3m, renewBefore: 2m, retryDelay: 1s, joinTime: 1m, rejoinTime: 0s}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
       client: {target: metadata, timeout: 6s, deadline: none, lateAnswers: ignore, retry: {maxAttempts: 1000000, backoff: none, retryOn: [timeout]}}
     - name: metadata
       model: server
       nodes: 1
       options: {serviceTime: 20ms, serviceLaw: deterministic}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 500us, bandwidth: unlimited}
   clients: {latency: 500us, bandwidth: unlimited}

@@ -14,14 +14,14 @@ system:
       model: fleet
       nodes: 1
       options: {members: 12000, target: store, grantTime: 0s, retryDelay: 1s, joinTime: 20s, rejoinTime: 0s}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
       client: {target: store, timeout: 5s, deadline: none, lateAnswers: ignore,
                retry: {maxAttempts: 1000000, backoff: fixed, initialBackoff: 0s, maxBackoff: 20s, jitter: full, retryOn: [timeout]}}
     - name: store
       model: server
       nodes: 1
       options: {serviceTime: 10ms, serviceLaw: deterministic, servers: 10, uses: time}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 0s, bandwidth: unlimited}
   clients: {latency: 500us, bandwidth: unlimited}

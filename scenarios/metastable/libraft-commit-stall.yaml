@@ -11,7 +11,7 @@ system:
   model: raft
   nodes: 3
   options: {electionTimeout: 3s, heartbeatTimeout: 500ms, reads: log}
-  host: {cores: 4, queue: {limit: 1000000}}
+  host: {cores: 4}
 network:
   default: {latency: 30ms, order: fifo}
   clients: {latency: 1ms, order: fifo}

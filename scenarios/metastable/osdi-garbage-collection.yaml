@@ -13,7 +13,7 @@ system:
   nodes: 1
   options: {serviceTime: 690us, serviceLaw: deterministic, holdTime: 100ms, servers: 100, gcHeap: 170, gcPause: 380ms,
             gcPausePerRequest: 530us, gcWaiting: 0.005%, gcUses: processor}
-  host: {cores: 1, queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cores: 1, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 0s, bandwidth: unlimited}
   clients: {latency: 0s, bandwidth: unlimited}

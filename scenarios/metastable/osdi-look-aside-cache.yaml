@@ -9,7 +9,7 @@ description: >
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 1s}
 system:
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
   groups:
     - name: app
       model: look-aside

@@ -14,13 +14,13 @@ system:
       model: proxy
       nodes: 1
       options: {target: service}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
       client: {target: service, deadline: 2s, timeout: 2s, retry: {preset: none}}
     - name: service
       model: server
       nodes: 1
       options: {serviceTime: 3333333ns, serviceLaw: exponential, queueLimit: 200, shedFrom: 20, shedUntil: 200}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 250us, bandwidth: unlimited}
 load:

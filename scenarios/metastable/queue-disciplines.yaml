@@ -11,7 +11,7 @@ system:
   model: server
   nodes: 1
   options: {serviceTime: 3333333ns, serviceLaw: exponential, discipline: fifo, deadlineSlack: 20ms}
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 0s, bandwidth: unlimited}
   clients: {latency: 500us, bandwidth: unlimited}

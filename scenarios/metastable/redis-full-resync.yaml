@@ -13,7 +13,7 @@ system:
   nodes: 2
   options: {stateSize: 8GB, writeSize: 64KB, saveRate: 120MB, sendRate: 200MB, loadRate: 100MB, bufferHard: 256MB, bufferSoft: 64MB,
             bufferSoftTime: 60s, backlog: 1MB, serveStale: false, reads: replicas}
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 200us, bandwidth: unlimited, transport: datagram} # a TCP connection would survive the 5 s partition
   clients: {latency: 200us, bandwidth: unlimited, order: fifo}

@@ -14,7 +14,7 @@ system:
       model: server
       nodes: 1
       options: {target: store, servers: 8, serviceTime: 1us, serviceLaw: deterministic, uses: time, queueLimit: 2000, onFull: drop, discipline: fifo, deadlineSlack: 50ms}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
       client: {target: store, deadline: 2s, timeout: 500ms, retry: {preset: none}}
     - name: store
       model: raft-sqlite

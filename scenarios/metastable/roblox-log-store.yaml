@@ -11,7 +11,7 @@ system:
   model: bolt-log
   nodes: 1
   options: {entriesPerRequest: 4, entryBytes: 4000B, batch: 64, keep: 10240, truncateAt: 16384}
-  host: {cores: 2, queue: {limit: 1000000}, cpu: {perMessage: 1us, perByte: 0ns}}
+  host: {cores: 2, cpu: {perMessage: 1us, perByte: 0ns}}
 network: {clients: {latency: 100us, bandwidth: unlimited}}
 disk:
   default: {fsync: {latency: 1ms}, writeBandwidth: 500MB/s}

@@ -11,7 +11,7 @@ system:
   model: raft
   nodes: 5
   options: {logStore: bolt, agedNodes: 2, agedPages: 100000, appendBytes: 16KiB, electionTimeout: 2s, heartbeatTimeout: 200ms}
-  host: {cores: 2, queue: {limit: 1000000}, cpu: {perMessage: 5us, perOperation: 10us}}
+  host: {cores: 2, cpu: {perMessage: 5us, perOperation: 10us}}
 network:
   default: {latency: 250us, order: fifo}
   clients: {latency: 250us, order: fifo}

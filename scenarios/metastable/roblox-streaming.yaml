@@ -14,13 +14,13 @@ system:
       model: publisher
       nodes: 1
       options: {target: store, subscribers: 1200, subscriberCost: 15us, publishCost: 100us, contentionCost: 30us}
-      host: {cores: 2, queue: {limit: 1000000}, cpu: {perMessage: 5us}}
+      host: {cores: 2, cpu: {perMessage: 5us}}
       client: {target: store, deadline: none, timeout: 20s, retry: {maxAttempts: unlimited, backoff: fixed, initialBackoff: 100ms, maxBackoff: 100ms, jitter: none}}
     - name: store
       model: raft
       nodes: 5
       options: {logStore: bolt, agedNodes: 2, agedPages: 100000, appendBytes: 16KiB, electionTimeout: 2s, heartbeatTimeout: 200ms}
-      host: {cores: 2, queue: {limit: 1000000}, cpu: {perMessage: 5us, perOperation: 10us}}
+      host: {cores: 2, cpu: {perMessage: 5us, perOperation: 10us}}
 network:
   default: {latency: 250us, order: fifo}
   clients: {latency: 250us, order: fifo}

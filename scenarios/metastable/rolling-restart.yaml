@@ -11,7 +11,7 @@ system:
   model: server
   nodes: 8
   options: {serviceTime: 10ms, serviceLaw: deterministic, queueLimit: 300, onFull: drop}
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 200us, bandwidth: unlimited}
 load:

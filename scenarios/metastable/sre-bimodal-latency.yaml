@@ -13,13 +13,13 @@ system:
       model: server
       nodes: 1
       options: {target: backend, serviceTime: 1us, serviceLaw: deterministic, servers: 1000, queueLimit: 1000, onFull: reject}
-      host: {cores: 1000, queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cores: 1000, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
       client: {target: backend, deadline: none, timeout: 100s, route: random, lateAnswers: ignore}
     - name: backend
       model: server
       nodes: 20
       options: {serviceTime: 100ms, serviceLaw: deterministic, uses: time, servers: 100}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 0s, bandwidth: unlimited}
   clients: {latency: 0s, bandwidth: unlimited}

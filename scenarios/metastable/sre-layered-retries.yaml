@@ -14,19 +14,19 @@ system:
       model: proxy
       nodes: 1
       options: {target: backend, maxInFlight: 1000000}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
       client: {target: backend, timeout: 500ms, deadline: none, lateAnswers: ignore, retry: {maxAttempts: 4, backoff: none, retryOn: [timeout]}}
     - name: backend
       model: proxy
       nodes: 1
       options: {target: database, maxInFlight: 1000000}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perOperation: 0s, perTimer: 0s}}
       client: {target: database, timeout: 100ms, deadline: none, lateAnswers: ignore, retry: {maxAttempts: 4, backoff: none, retryOn: [timeout]}}
     - name: database
       model: server
       nodes: 1
       options: {serviceTime: 1ms, serviceLaw: exponential, queueLimit: 1000, onFull: drop}
-      host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+      host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 100us, bandwidth: unlimited}
   clients: {latency: 1ms, bandwidth: unlimited}

@@ -12,7 +12,7 @@ system:
   model: server
   nodes: 1
   options: {serviceTime: 100us, serviceLaw: deterministic, queueLimit: 20, onFull: reject}
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 0s, bandwidth: unlimited}
   clients: {latency: 1ms, jitter: 4ms, distribution: exponential, order: any, bandwidth: unlimited}

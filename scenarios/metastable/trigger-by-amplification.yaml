@@ -12,7 +12,7 @@ system:
   model: server
   nodes: 1
   options: {serviceTime: 10ms, serviceLaw: deterministic, queueLimit: 0, cancellation: deadline, errorCost: 0s}
-  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+  host: {cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
   default: {latency: 100us, bandwidth: unlimited}
 load:

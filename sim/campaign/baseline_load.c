@@ -14,6 +14,7 @@
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/stored.h"
+#include "sim/core/engine.h"
 #include "sim/spec/program.h"
 
 #include <string.h>
@@ -115,6 +116,18 @@ static bool read_downtimes(const struct matching *matching, struct results *resu
     return true;
 }
 
+static bool on_engine(void *context, const struct results_row *row)
+{
+    const struct matching *matching = context;
+    const int64_t engine = row->values[1].integer;
+    for (uint32_t i = 0; i < matching->plan->cell_count && engine != ENGINE_NUMBER; i++) {
+        matching->baseline->has_other_engine |= engine > 0 &&
+                                                matching->ids[i] == row->values[0].integer &&
+                                                !asked_is_estimate(&matching->plan->cells[i].spec);
+    }
+    return true;
+}
+
 static bool read(struct matching *matching, struct results *results, struct err *err)
 {
     struct baseline *baseline = matching->baseline;
@@ -125,7 +138,9 @@ static bool read(struct matching *matching, struct results *results, struct err 
     }
     matching->stored = &stored;
     match_cells(matching);
-    bool is_fine = read_downtimes(matching, results, err) && results_choose_all(results, err);
+    bool is_fine = read_downtimes(matching, results, err) && results_choose_all(results, err) &&
+                   results_query(results, "SELECT cell_id, engine FROM cell_identity", NULL, 0,
+                                 on_engine, matching, err);
     for (uint32_t i = 0; i < count && is_fine; i++) {
         is_fine = !spec_measures_cpu(&matching->plan->cells[i].spec) ||
                   host_speed_load(results, matching->ids[i], &baseline->hosts[i], err);

@@ -18,6 +18,8 @@
 #include "sim/host/program/program_load.h"
 #include "sim/spec/model.h"
 
+#define WAKEUPS_MAX 1000 /* that wait for a program, whose sockets hold the data */
+
 static _Thread_local struct node *current_node;
 
 struct node *node_current(void)
@@ -613,8 +615,10 @@ void node_receive(struct node *node, struct packet *packet)
         return;
     }
     /* The network stack keeps the data, so a full inbox loses nothing. */
+    const struct spec_host *host = &node->group->host;
+    const uint32_t wakeups_max = host->is_queue_unlimited ? WAKEUPS_MAX : host->queue_limit;
     if (is_for_kernel(packet) &&
-        (!kernel_receive(node, packet) || node->inbox_count >= node->group->host.queue_limit)) {
+        (!kernel_receive(node, packet) || node->inbox_count >= wakeups_max)) {
         packet_unref(node->world->net, packet);
         return;
     }
@@ -623,9 +627,12 @@ void node_receive(struct node *node, struct packet *packet)
         packet_unref(node->world->net, packet);
         return;
     }
-    if (node->inbox_count >= node->group->host.queue_limit && packet->kind != PACKET_HANG_UP) {
-        node->dropped++;
-        if (node->group->host.on_full == SPEC_FULL_REJECT && !node->is_paused) {
+    if (node->inbox_count >= host->queue_limit && packet->kind != PACKET_HANG_UP) {
+        if (node->dropped++ == 0 && host->is_queue_unlimited) {
+            program_interfere(&node->env, INTERFERENCE_QUEUE_LIMIT,
+                              "squall dropped requests beyond 1,000,000 queued ones in the group");
+        }
+        if (host->on_full == SPEC_FULL_REJECT && !node->is_paused) {
             refuse(node, packet, SQ_E_OVERLOADED);
         } else {
             trace_about(&node->world->trace, packet);

@@ -52,9 +52,12 @@ struct spec_restart {
     uint32_t retries_max; /* restarts in a row, without a start by a fault between; 0: no limit */
 };
 
+#define SPEC_QUEUE_MAX 1000000
+
 struct spec_host {
     uint32_t cores;       /* >= 1 */
     uint32_t queue_limit; /* inbox of a node, items; >= 1 */
+    bool is_queue_unlimited; /* that limit is SPEC_QUEUE_MAX, and reaching it is a doubt */
     enum spec_full on_full;
     int64_t per_message_ns;   /* processor time to handle one message or request */
     int64_t per_byte_ps;      /* PICOseconds per payload byte, on top */

@@ -51,9 +51,11 @@ static void build_host(struct build *build, struct view view, struct spec_host *
     struct view cpu = view_at(view, "cpu");
     struct view clock = view_at(view, "clock");
     const int64_t connections = view_number(view, "connections", SCHEMA_WORD);
+    const int64_t limit = view_number(queue, "limit", SCHEMA_WORD);
     *host = (struct spec_host){
         .cores = (uint32_t)view_number(view, "cores", 1),
-        .queue_limit = (uint32_t)view_number(queue, "limit", 1),
+        .queue_limit = limit == SCHEMA_WORD ? SPEC_QUEUE_MAX : (uint32_t)limit,
+        .is_queue_unlimited = limit == SCHEMA_WORD,
         .on_full = (enum spec_full)view_number(queue, "onFull", 0),
         .per_message_ns = view_number(cpu, "perMessage", 0),
         .per_byte_ps = view_number(cpu, "perByte", 0),

@@ -81,10 +81,13 @@ void build_check_unique(struct build *build, struct view view, const char *key,
 static const struct schema_key host_queue_keys[] = {
     {.name = "limit",
      .type = SCHEMA_COUNT,
-     .initial = "1000",
+     .word = "unlimited",
+     .initial = "unlimited",
      .min = 1,
      .max = 1000000000,
-     .description = "Maximum number of queued messages, requests and timers",
+     .description =
+         "Maximum number of queued messages, requests and timers. An unlimited queue that "
+         "reaches 1,000,000 of them gives UNKNOWN, because they need memory",
      .example = "20000"},
     {.name = "onFull",
      .type = SCHEMA_CHOICE,

@@ -5,7 +5,7 @@
 
 scenario storm.yaml <<'END'
 time: {limit: 40s}
-system: {model: server, nodes: 1, host: {queue: {limit: 1000000}}, options: {serviceTime: 50ms, serviceLaw: deterministic}}
+system: {model: server, nodes: 1, options: {serviceTime: 50ms, serviceLaw: deterministic}}
 load: {users: {rate: 15/s}}
 client: {timeout: 1s, deadline: none, retry: {maxAttempts: 4, backoff: none}}
 faults: [{name: stall, kind: NodeChaos, action: pause, at: 15s, duration: 5s}]
@@ -22,6 +22,11 @@ expect_outcome 1 '[.failures[].reason] == ["metastable"]' -- squall run storm.ya
 # The run ends before the backlog has drained, but the threshold gets the real time.
 expect 0 -- squall run storm.yaml --set client.retry.maxAttempts=1 --set time.limit=24s --set 'thresholds={recovery: [max < 20s]}' --out short
 stored short 'SELECT recovery_ns BETWEEN 8e9 AND 15e9 FROM run'
+
+# No queue sheds load unless the scenario limits it.
+fast=(storm.yaml --set system.options.serviceTime=2ms --set load.users.rate=300/s --set client.timeout=3s --set faults.stall.duration=12s)
+expect_outcome 1 '[.failures[].reason] == ["metastable"]' -- squall run "${fast[@]}"
+expect 0 -- squall run "${fast[@]}" --set system.host.queue.limit=1000
 
 # A collapse needs no fault, but a threshold may measure it.
 overloaded=(storm.yaml --set 'faults=[]' --set load.users.rate=22/s)

@@ -18,6 +18,10 @@ expect 0 -- with 4200us
 expect 0 -- with 1ms
 expect 0 -- with 20ms --set 'baseline={latency: any}'
 expect 0 -- with 6500us --seed 1 --set 'baseline={latency: 100%}'
+# A new default of squall is no regression.
+sqlite3 before/results.sqlite 'UPDATE cell_identity SET engine = 35'
+expect_outcome 3 'any(claims("baseline"); .topic == "worse")' -- with 20ms
+expect 0 -- with 4ms
 
 scenario objective.yaml <<'END'
 system: {model: raft, nodes: 1}
