@@ -260,12 +260,15 @@ static int64_t patience_ns(const struct deciding *deciding)
     return is_draining || has_just_returned ? until_ns + row->looked_ns : 0;
 }
 
-/* A mitigation would get the credit for a backlog that drains by itself. */
+/* A mitigation would get the credit for a backlog that drains by itself. Clients also wait less if
+ * their requests only fail sooner, so the responses of a model must confirm it. */
 static bool is_draining_late(const struct deciding *deciding)
 {
     const struct recovery_answer *total = &deciding->recoveries[ARM_DOUBLED].goodput.answer;
     return is_harmed(deciding) && !recovery_has_ended(total) &&
            recovery_is_mostly_bad(total->outage) &&
+           (spec_has_programs(deciding->spec) ||
+            arm_series_is_draining(&deciding->arms->of[ARM_DOUBLED])) &&
            recovery_is_draining(&deciding->terms[ARM_DOUBLED]);
 }
 
