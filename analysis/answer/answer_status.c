@@ -177,6 +177,10 @@ void answer_claim(struct answering *answering, const struct outcome_claim *claim
 {
     ASSERT(claim->status != EXIT_HELD);
     answer_cite(answering, question_of(claim), claim);
+    if (strcmp(claim->topic, OUTCOME_OBJECTIVE) == 0 && claim->status == EXIT_THRESHOLD &&
+        answering->asked->cell_count > 1) {
+        return; /* the choice of a configuration says so */
+    }
     answer_head(answering, "%s%s%s",
                 claim->status == EXIT_UNKNOWN ? "the result is unknown, because " : "",
                 answer_with(answering, claim->cell), clause_of(answering, claim));
