@@ -253,8 +253,8 @@ snapshot equal-to-baseline grep -E -B1 -A1 "$(compared 20 20)"
 expect 99 ' faster$' '✗ worse +latency p\(50\) .*: \+[0-9.]+% \(95% CI .* p = [0-9.e-]+$' 'CROSSED .exit 99' ' 5%' -- \
     squall compare faster before
 expect 0 '✓ better +latency p\(50\)' '! worse +' -- squall gate faster --baseline before
-# Three seeds cannot show the same regression, and the summary names the number that can.
-expect 0 "$(compared 3 0)" '^ +[A-Z].* 7 [a-z]+\.$' '! worse +' -- squall compare faster before --seed 1..3
+# Three seeds show only so large a regression, and the summary names the number that smaller ones need.
+expect 99 "$(compared 3 0)" '^ +[A-Z].* 7 [a-z]+\.$' '✗ worse +latency' '!p = ' -- squall compare faster before --seed 1..3
 expect 0 'worse +latency.*`baseline`' 'PASS' -- \
     squall run tiny.yaml --seed 1..20 --out slower --baseline faster --set 'baseline={latency: any}'
 expect 0 '^baseline.latency' -- squall explain baseline.latency

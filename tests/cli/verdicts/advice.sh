@@ -19,6 +19,7 @@ event-limit|time.eventLimit|time.eventLimit=10000
 fatal-refusal|command|system.options.command=[sleep, 9]
 file-limit|openFiles|system.options.openFiles=8192
 host-permissions|hostPermissions|system.options.hostPermissions=true
+queue-limit|host.queue.limit|system.host.queue.limit=1000
 ignored-cpu|cpuPerRequest|system.options.cpuPerRequest=60ms
 ignored-locks|cpus|system.options.cpus=1
 ignored-socket-option|command|system.options.command=[sleep, 9]

@@ -22,7 +22,7 @@ scenario close.yaml <<'END'
 system: {model: raft, nodes: 3}
 availability: {mttf: 90d, mttr: 4h, estimator: crude, objective: 99.99897%}
 END
-expect_outcome 0 '.downtime[0].seconds_per_year | .low < 325 and .high > 325' -- squall run close.yaml --seed 1..6
+expect_outcome 3 '.downtime[0].seconds_per_year | .low < 325 and .high > 325' -- squall run close.yaml --seed 1..6
 snapshot close-objective answer
 
 finish

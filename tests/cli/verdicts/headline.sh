@@ -122,7 +122,9 @@ fewest='[.answer.statements[] | select(.kind == "fewest").figure.cell]'
 # Three replicas are down for 12 minutes per year, four for 24, and five for 7 seconds.
 for row in '99%:[0,1,2,3,4]:[0]' '99.99%:[2,3,4]:[2]' '99.997%:[2,4]:[2]' '99.999%:[4]:[4]' '99.99999%:[]:[]'; do
     IFS=: read -r target meeting chosen <<<"$row"
-    expect_outcome 0 ".answer.meeting == $meeting" "$fewest == $chosen" -- squall run curve.yaml --set "availability.objective=$target"
+    status=0
+    [ "$meeting" != '[]' ] || status=99
+    expect_outcome $status ".answer.meeting == $meeting" "$fewest == $chosen" -- squall run curve.yaml --set "availability.objective=$target"
     snapshot "objective-$target" answer
 done
 expect_outcome 99 '.answer.meeting == [2, 3, 4]' "$fewest == [2]" -- \

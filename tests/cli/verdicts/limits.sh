@@ -50,6 +50,7 @@ holds 'the table has limits' [ "$(wc -l <<<"$limits")" -gt 10 ]
 for word in $limits; do
     # programs_bundle_runs.sh and recordings.sh make the files that these need. Their runs have no verdict.
     [[ $word != incomplete-bundle && $word != recording-limit ]] || continue
+    [ "$word" != queue-limit ] || continue # it only sheds load, so a failure stands
     for mode in "${!modes[@]}"; do
         case "$word $mode" in
         'unfinished-requests outage') continue ;; # its runs are too long to reach the limit

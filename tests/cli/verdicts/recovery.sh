@@ -85,9 +85,9 @@ expect 0 '20/s +\.# ' -- squall map storm.yaml -j1 --load 20/s --trigger 100ms,4
 expect 1 '"reason":"did-not-recover"' '"identical":true' -- squall replay --format json map
 expect 0 -- squall tip storm.yaml -j1 --load 20/s --arms stuck --seed 1 --out tip
 
-# Two seeds cannot decide a comparison with a baseline.
+# Two seeds cannot decide a comparison with a baseline. That matters only beyond the allowed change.
 expect 0 '^PASS' -- run --set client.retry.maxAttempts=1 --out before
-expect 1 -- run --out extended --baseline before --format junit=worse.xml --format tap=worse.tap --format tap13=worse13.tap
+expect 1 -- run --out extended --baseline before --set 'baseline={goodput: any}' --format junit=worse.xml --format tap=worse.tap --format tap13=worse13.tap
 holds 'JUnit skips the comparison' grep -q 'name="baseline: goodput"><skipped' worse.xml
 holds 'TAP skips the comparison' grep -q 'ok [0-9]* - baseline: goodput # SKIP' worse.tap
 holds 'TAP 13 skips the comparison' grep -q '^ok [0-9]* - storm: baseline: goodput # SKIP' worse13.tap
