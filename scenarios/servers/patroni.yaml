@@ -112,7 +112,6 @@ system:
         requires: {/usr/lib/python3/dist-packages/psycopg2: python3-psycopg2}
         command: [/usr/bin/python3, ./postgres_client.py]
         copies: 1
-        stuckTimeout: 2m  # a synchronous commit can wait for over 30 s
         environment:
           PGHOST: ${{nodes db}}
           READS: primary

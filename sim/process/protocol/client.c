@@ -6,7 +6,8 @@
  * before time 0 with the option `initialCopies`.
  *
  * A copy stays busy until it responds, exits or exceeds `stuckTimeout`, even if its caller has
- * given up. A response therefore always belongs to the copy's last request.
+ * given up. A response therefore always belongs to the copy's last request. Without that option,
+ * squall kills a hung copy only for its final reads, because nothing would do so in production.
  *
  * Unless the scenario sets `copies`, a request of a load that finds all copies busy starts another.
  * Otherwise it waits for a free copy during the first half of its caller's timeout. After that it
@@ -37,7 +38,8 @@
 #define MILLISECOND    INT64_C(1000000)
 #define FLUSH_TEST_NS  (2000 * MILLISECOND) /* the latest start of test_flush after a request */
 #define PREPARE_NS     (500 * MILLISECOND)  /* time 0 waits no longer for the initial copies */
-#define START_ATTEMPTS 3                    /* of a copy, while no copy has ever responded */
+#define FINAL_STUCK_NS (30000 * MILLISECOND)
+#define START_ATTEMPTS 3 /* of a copy, while no copy has ever responded */
 #define LINE_MAX_SIZE  (1U << 24)
 #define SHOWN          120 /* bytes of a line in a message */
 #define STDERR_HEAD    80  /* bytes of stderr in a message */
@@ -74,6 +76,7 @@ struct copy {
     uint32_t exits;      /* since its last response */
     uint32_t late_exits; /* those of them that followed the end of the faults */
     sq_time due;
+    sq_time busy_since;
     const struct spec_program *options; /* with which it started */
     bool is_pinned;                     /* it has served a watch, a lease or a checked session */
     bool has_input;                     /* stdin is open */
@@ -428,6 +431,14 @@ static void note_busy(struct process *process, struct job *job)
     }
 }
 
+static sq_time stuck_at(struct process *process, const struct copy *copy)
+{
+    const sq_time timeout = program_options(process->env)->stuck_timeout_ns;
+    return timeout > 0                               ? copy->busy_since + timeout
+           : program_have_faults_ended(process->env) ? copy->busy_since + FINAL_STUCK_NS
+                                                     : NEVER;
+}
+
 static void start_job(struct process *process, struct copy *copy, struct job *job)
 {
     SHM_ASSERT(copy->state == COPY_FREE && copy->job == NULL);
@@ -442,7 +453,8 @@ static void start_job(struct process *process, struct copy *copy, struct job *jo
     copy->state = COPY_BUSY;
     copy->is_pinned |= pin_of(client, &job->request) != 0;
     copy->job = job;
-    copy->due = now + program_options(process->env)->stuck_timeout_ns;
+    copy->busy_since = now;
+    copy->due = stuck_at(process, copy);
     if (client->flush_test_at == 0 && copy->number == 1) {
         client->flush_test_at =
             job->deadline < now + FLUSH_TEST_NS ? job->deadline : now + FLUSH_TEST_NS;
@@ -806,6 +818,10 @@ static void client_request(struct process *process, const struct sq_request *req
     if (!client_request_decode(env, request, &job->request)) {
         finish(process, job, SQ_E_NOT_SUPPORTED);
         return;
+    }
+    for (uint32_t i = 0; i < client->copy_count; i++) {
+        struct copy *copy = &client->copies[i];
+        copy->due = copy->state == COPY_BUSY ? stuck_at(process, copy) : copy->due;
     }
     SHM_ASSERT(*client->end == NULL);
     *client->end = job;

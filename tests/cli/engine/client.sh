@@ -59,6 +59,10 @@ snapshot no-free-copy about 'warning: .*busy-clients'
 no_checks='checks=[always: process.runs]'
 expect 0 ' 1 timeout' -- client 'if op["id"] == 10: time.sleep(100)' --set system.options.stuckTimeout=600ms --set "$no_checks"
 snapshot stuck about 'server-error|warning: .*-client'
+# Nothing restarts a hung client unless the scenario says so.
+hangs=('if op["id"] == 10: time.sleep(9999)' --set system.options.copies=1 --set "$no_checks" --set time.limit=50s --set 'load.ops.rate=2/s')
+expect 3 -- client "${hangs[@]}"
+expect 0 -- client "${hangs[@]}" --set system.options.stuckTimeout=30s
 expect_outcome 0 '.cells[0] | is({offered: 100, unanswered: {crash: 1}})' 'claims("unmet").observed | test(" 7 .*: bye \\(1 ")' -- \
     client 'if op["id"] == 10: print("bye", file=sys.stderr); sys.exit(7)' --set "$no_checks"
 expect 0 ' 100(\.0+)?% ' -- client 'assert (op["id"] - 1) % 3 + 1 == int(os.environ["SQUALL_COPY"])' \
