@@ -26,3 +26,4 @@ client:
   callers: 1
 seeds: 1..20
 disk: {default: {directory: strict}}
+accept: [untested-load]  # the script counts the collapses

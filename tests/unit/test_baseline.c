@@ -307,7 +307,7 @@ TEST(baseline, an_insignificant_change_has_no_interval_in_its_text)
     before.last = now.last = 4;
     now.digests = 5000;
     now.latency_us = 2 * usual.latency_us;
-    CHECK_EQUAL(compare(&bench, HEAD, &before, &now), EXIT_HELD);
+    CHECK_EQUAL(compare(&bench, HEAD, &before, &now), EXIT_UNKNOWN);
     const struct outcome_claim *claim = find_topic(&bench, "unclear");
     CHECK(claim->interval.low > 0);
     CHECK(strstr(claim->observed, "95%") == NULL);
