@@ -161,7 +161,9 @@ static int64_t first_until_ns(const struct recovery_question *question,
     for (uint32_t index = 0;;) {
         const struct tally second = tally_of(question->after.requests, &index,
                                              (struct fault_gap){at_ns, at_ns + VERDICT_RELAPSE_NS});
-        if (!is_low(question, second.count, reference)) {
+        const bool is_flawless =
+            second.count.good == second.count.judged; /* a ratio may exceed 1 */
+        if (is_flawless || !is_low(question, second.count, reference)) {
             return at_ns;
         }
         at_ns = second.bad_ns + 1;

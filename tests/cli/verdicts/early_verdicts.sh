@@ -23,6 +23,10 @@ expect_outcome 1 '[.failures[].reason] == ["metastable"]' -- squall run storm.ya
 expect 0 -- squall run storm.yaml --set client.retry.maxAttempts=1 --set time.limit=24s --set 'thresholds={recovery: [max < 20s]}' --out short
 stored short 'SELECT recovery_ns BETWEEN 8e9 AND 15e9 FROM run'
 
+# A fixed rate cannot exceed its baseline, although every request succeeds.
+expect_outcome 1 '[.failures[].reason] == ["recovers"]' -- squall run storm.yaml --set client.retry.maxAttempts=1 \
+    --set time.limit=60s --set 'checks=[eventually: {predicate: goodput >= 1.2 * baseline}]'
+
 # No queue sheds load unless the scenario limits it.
 fast=(storm.yaml --set system.options.serviceTime=2ms --set load.users.rate=300/s --set client.timeout=3s --set faults.stall.duration=12s)
 expect_outcome 1 '[.failures[].reason] == ["metastable"]' -- squall run "${fast[@]}"
