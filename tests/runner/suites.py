@@ -212,7 +212,7 @@ def extra_items(build, squall, extra):
     yield script('sample/keys', 'tests/keys/keys.py', f'{squall}-bounded', *SAMPLED_KEYS, source='', **bounded)
     yield script('sample/matrix', 'tests/matrix/matrix.py', squall, 'register', 'queue', source='',
                  targets=('all', 'matrix-programs'))
-    yield script('verdicts/sample', 'tests/verdicts/verdicts.py', squall, '1..100,165')
+    yield script('verdicts/sample', 'tests/verdicts/verdicts.py', squall, '1..100,165,51854')
     yield simulation('verdicts/all', 'tests/verdicts/verdicts.py', squall, '1..300', source='')
     yield script('verdicts/delayed', 'tests/verdicts/verdicts.py', squall, '1..10,12,63', '--lasting-delay', source='')
     yield script('verdicts/data', 'tests/verdicts/verdicts.py', squall, '100001..100024', source='')

@@ -49,6 +49,7 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
         outage->added_ns = 0;
         spec.outage = outage;
     }
+    spec.fleet.episodes.run.earliest_ns = 0; /* an episode would end once it is calm */
     spec.limit_ns = max_i64(spec.limit_ns, limit_ns);
     world->flows.is_wanted = true;
     world_reset(world, &spec, runner->world->own_seed, NULL);
