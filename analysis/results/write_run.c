@@ -9,6 +9,7 @@
 #include "analysis/results/write_run.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/secrets.h"
 #include "sim/base/text.h"
 #include "sim/spec/computation.h"
 #include "sim/spec/status.h"
@@ -123,7 +124,8 @@ static bool add_violations(struct results *results, int64_t run_id, const struct
             as_text(violation->node_name[0] == '\0' ? NULL : violation->node_name),
             as_text(violation->message),
             as_integer(violation->is_known),
-            as_text(violation->signature.text[0] == '\0' ? NULL : violation->signature.text),
+            as_text(violation->signature.text[0] == '\0' ? NULL
+                                                         : secrets_mask(violation->signature.text)),
             as_text(violation->stack)};
         if (!store_put(results,
                        "INSERT INTO "

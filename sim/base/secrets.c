@@ -8,11 +8,13 @@
 #include "sim/base/url.h"
 #include "sim/base/vec.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #define MASK       "***"
 #define CUT        "..." /* ends an excerpt */
 #define ISSUED_MAX 256
+#define SHORT_MIN  3 /* a shorter value would match words of squall's own sentences */
 #define LOWER_CASE "abcdefghijklmnopqrstuvwxyz"
 
 /* The secrets of one scenario file. */
@@ -45,18 +47,59 @@ void secrets_select(const char *file)
     }
 }
 
+static bool is_published(const char *value)
+{
+    for (uint32_t i = 0; i < masked.count; i++) {
+        const char *own = *(const char **)vec_at(&masked, i);
+        if (own != NULL && strcmp(own, value) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void mask(const char *value, size_t length)
+{
+    if (masked.count == 0) {
+        vec_init(&masked, sizeof(const char *), UINT32_MAX);
+    }
+    *(const char **)vec_push(&masked) = arena_strndup(&memory, value, length);
+}
+
 static void mask_lines(const char *value)
 {
     while (*value != '\0') {
         const size_t length = strcspn(value, "\r\n");
         if (length >= SECRETS_MASKED_MIN) {
-            if (masked.count == 0) {
-                vec_init(&masked, sizeof(const char *), UINT32_MAX);
-            }
-            *(const char **)vec_push(&masked) = arena_strndup(&memory, value, length);
+            mask(value, length);
         }
         value += length + strspn(value + length, " \t\r\n");
     }
+}
+
+void secrets_mask_short(const char *value)
+{
+    const size_t length = strlen(value);
+    if (length >= SHORT_MIN && length < SECRETS_MASKED_MIN && is_published(value)) {
+        mask(value, length);
+    }
+}
+
+bool secrets_is_word(const char *text, const char *at, size_t length)
+{
+    return (at == text || !isalnum((unsigned char)at[-1])) && !isalnum((unsigned char)at[length]);
+}
+
+static bool is_override(const struct secret *secret)
+{
+    return secret->reference[strlen(SECRETS_PREFIX)] == '$';
+}
+
+/* An override's value also stands in the scenario, but only until that is loaded again. */
+bool secrets_is_better(const struct secret *secret, const struct secret *other)
+{
+    return other == NULL || secret->length > other->length ||
+           (secret->length == other->length && is_override(secret) && !is_override(other));
 }
 
 void secrets_add(const char *name, const char *value)
@@ -139,9 +182,13 @@ void secrets_publish(const char *text)
 static void erase(struct text *copy, const char *text, const char *value)
 {
     char start[SECRETS_MASKED_MIN + 1] = "";
-    memcpy(start, value, SECRETS_MASKED_MIN);
+    const size_t start_length = strnlen(value, SECRETS_MASKED_MIN);
+    memcpy(start, value, start_length);
     for (const char *at = strstr(text, start); at != NULL; at = strstr(at + 1, start)) {
-        size_t length = SECRETS_MASKED_MIN;
+        size_t length = start_length;
+        if (length < SECRETS_MASKED_MIN && !secrets_is_word(text, at, length)) {
+            continue;
+        }
         while (value[length] != '\0' && at[length] == value[length]) {
             length++;
         }
@@ -166,14 +213,13 @@ bool secrets_contain(const char *part, size_t length)
 }
 
 /* Values may overlap, so all of them are first erased. */
-const char *secrets_mask(const char *text)
+static const char *mask_text(const char *text, bool masks_words, struct text *result)
 {
-    static struct text result;
     struct text copy;
     text_init(&copy);
     for (uint32_t i = 0; i < masked.count && text != NULL; i++) {
         const char *value = *(const char **)vec_at(&masked, i);
-        if (value != NULL) {
+        if (value != NULL && (masks_words || value[strspn(value, LOWER_CASE)] != '\0')) {
             erase(&copy, text, value);
         }
     }
@@ -183,27 +229,47 @@ const char *secrets_mask(const char *text)
     if (copy.length == 0) {
         return text;
     }
-    text_clear(&result);
+    text_clear(result);
     for (size_t at = 0; at < copy.length; at++) {
         if (copy.data[at] != '\0') {
-            text_add_bytes(&result, &copy.data[at], 1);
+            text_add_bytes(result, &copy.data[at], 1);
         } else if (at == 0 || copy.data[at - 1] != '\0') {
-            text_add(&result, MASK);
+            text_add(result, MASK);
         }
     }
     text_release(&copy);
-    return text_of(&result);
+    return text_of(result);
 }
 
-static bool is_published(const char *value)
+const char *secrets_mask(const char *text)
 {
-    for (uint32_t i = 0; i < masked.count; i++) {
-        const char *own = *(const char **)vec_at(&masked, i);
-        if (own != NULL && strcmp(own, value) == 0) {
-            return false;
+    static struct text result;
+    return mask_text(text, true, &result);
+}
+
+const char *secrets_mask_early(const char *text)
+{
+    static struct text result;
+    return mask_text(text, false, &result);
+}
+
+const struct secret *secrets_find_override(const char *text, size_t *offset)
+{
+    for (const char *at = text; *at != '\0'; at++) {
+        for (const struct list *list = lists; list != NULL; list = list->next) {
+            for (uint32_t i = 0; i < list->secrets.count; i++) {
+                const struct secret *own = vec_at(&list->secrets, i);
+                if (is_override(own) &&
+                    strpbrk(own->reference + strlen(SECRETS_PREFIX), ":#") == NULL &&
+                    strncmp(at, own->value, own->length) == 0 &&
+                    secrets_is_word(text, at, own->length)) {
+                    *offset = (size_t)(at - text);
+                    return own;
+                }
+            }
         }
     }
-    return true;
+    return NULL;
 }
 
 /* Env files also hold words such as "products" and "localhost". */
@@ -223,8 +289,9 @@ static const struct secret *value_in_request(const char *text, const char *at)
     const struct secret *found = NULL;
     for (uint32_t i = 0; i < count; i++) {
         const struct secret *own = &secrets[i];
-        if (*at == *own->value && (found == NULL || own->length > found->length) &&
+        if (*at == *own->value && secrets_is_better(own, found) &&
             strncmp(at, own->value, own->length) == 0 && !is_plain_name(own, text, at) &&
+            (own->length >= SECRETS_MASKED_MIN || secrets_is_word(text, at, own->length)) &&
             !is_published(own->value)) {
             found = own;
         }

@@ -14,6 +14,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/campaign/boot_failures.h"
 #include "sim/campaign/episode_work.h"
@@ -614,13 +615,14 @@ static bool begin(struct campaign *campaign, struct err *err)
     char now[32];
     gethostname(host, sizeof(host) - 1);
     const struct shard *part = &campaign->options->shard;
-    struct results_shard shard = {.campaign = campaign->plan->name,
-                                  .index = part->of == 0 ? 1 : part->index,
-                                  .of = part->of == 0 ? 1 : part->of,
-                                  .engine = "squall " SQUALL_VERSION,
-                                  .host = host,
-                                  .argv = campaign->options->command_line,
-                                  .started_at = iso_now(now)};
+    struct results_shard shard = {
+        .campaign = campaign->plan->name,
+        .index = part->of == 0 ? 1 : part->index,
+        .of = part->of == 0 ? 1 : part->of,
+        .engine = "squall " SQUALL_VERSION,
+        .host = host,
+        .argv = arena_strdup(&campaign->plan->arena, secrets_mask(campaign->options->command_line)),
+        .started_at = iso_now(now)};
     return register_plan(campaign, err) &&
            results_begin_shard(campaign->results, &shard, &campaign->shard_id, err) &&
            software_record_host(campaign->results, campaign->shard_id, campaign->plan, err) &&

@@ -402,8 +402,10 @@ static bool find_secrets(const char *path, const char *yaml, struct diag *diag)
     return is_found ||
            diag_error(
                diag, (struct spec_place){path, 0, 0}, 1, MISTAKE_MISSING_VALUE,
-               "the results hold no values of Secrets and env files, and this scenario does not "
-               "have the same ones. Restore them, or pass the scenario file with --seed");
+               "the results hold no secrets, and this scenario does not have the same ones. "
+               "Restore "
+               "them, export the $NAME of each --set in the printed replay command, or pass the "
+               "scenario file with --seed");
 }
 
 int open_stored_plan(struct opened *opened, const char *path, const char *yaml,

@@ -11,11 +11,11 @@
 #include "sim/input/kubernetes/value.h"
 #include "sim/spec/http_session.h"
 
-#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define TRAILER  "\n# Secrets are redacted. Original: "
-#define WORD_MIN 4 /* a shorter value is replaced only as a whole variable, file or password */
+#define WORD_MIN 3 /* a shorter value is replaced only as a whole variable, file or password */
 
 /* The options that take any text. Names, paths and numbers must stay valid. */
 #define VALUE_KEYS "environment|files|volumeFiles|password"
@@ -32,6 +32,11 @@ struct rewriting {
     const struct secret *secrets;
     uint32_t count;
 };
+
+bool redaction_takes_text(const char *key)
+{
+    return kubernetes_is_one_of(key, TEXT_KEYS);
+}
 
 void redaction_add(const char *name, const char *value, struct arena *arena)
 {
@@ -69,10 +74,9 @@ static const struct secret *value_at(const struct rewriting *rewriting, const ch
             continue;
         }
         const bool is_whole = is_value && at == text && at[own->length] == '\0';
-        const bool is_word = own->length >= WORD_MIN && !isalnum((unsigned char)at[own->length]) &&
-                             (at == text || !isalnum((unsigned char)at[-1]));
+        const bool is_word = own->length >= WORD_MIN && secrets_is_word(text, at, own->length);
         if ((is_whole || is_word || own->length >= SECRETS_MASKED_MIN) &&
-            (found == NULL || own->length > found->length)) {
+            secrets_is_better(own, found)) {
             found = own;
         }
     }
@@ -164,9 +168,8 @@ static const struct yaml_node *rewrite(const struct rewriting *rewriting,
     const struct yaml_node **items = NULL;
     for (uint32_t i = 0; i < node->count; i++) {
         const char *own = node->kind == YAML_MAPPING ? node->keys[i]->text : "-";
-        const struct yaml_node *item =
-            rewrite(rewriting, node->items[i],
-                    key == NULL && kubernetes_is_one_of(own, TEXT_KEYS) ? own : key);
+        const struct yaml_node *item = rewrite(
+            rewriting, node->items[i], key == NULL && redaction_takes_text(own) ? own : key);
         if (item != node->items[i] && items == NULL) {
             items = (const struct yaml_node **)arena_memdup(
                 rewriting->arena, (const void *)node->items,
@@ -188,19 +191,7 @@ static const struct yaml_node *rewrite_scenario(struct rewriting rewriting,
                                                 const struct yaml_node *tree)
 {
     rewriting.secrets = secrets_list(&rewriting.count);
-    const struct yaml_node *load = yaml_find(tree, "load");
-    const struct yaml_node *requests = load != NULL ? rewrite(&rewriting, load, NULL) : NULL;
-    if (requests != load) {
-        tree = yaml_with(rewriting.arena, tree, yaml_find_key(tree, "load"), requests);
-    }
-    const struct yaml_node *system = yaml_find(tree, "system");
-    const struct yaml_node *old = yaml_find(system, "groups");
-    const struct yaml_node *groups = old != NULL ? rewrite(&rewriting, old, NULL) : NULL;
-    if (groups == old) {
-        return tree;
-    }
-    system = yaml_with(rewriting.arena, system, yaml_find_key(system, "groups"), groups);
-    return yaml_with(rewriting.arena, tree, yaml_find_key(tree, "system"), system);
+    return tree != NULL ? rewrite(&rewriting, tree, NULL) : NULL;
 }
 
 static const char *print_tree(const struct yaml_node *tree, struct arena *arena)
@@ -235,6 +226,21 @@ bool redaction_is_applied(const char *text)
     return strstr(text, TRAILER) != NULL;
 }
 
+/* The values of overrides are in no file. */
+static void add_from_environment(const char *text, struct arena *arena)
+{
+    static const char start[] = SECRETS_PREFIX "$";
+    for (const char *at = strstr(text, start); at != NULL; at = strstr(at + 1, start)) {
+        const char *rest = at + strlen(SECRETS_PREFIX);
+        const char *name = arena_strndup(arena, rest, strcspn(rest, ":#>"));
+        const char *value = getenv(name + 1);
+        if (value != NULL) {
+            redaction_add(name, value, arena);
+            secrets_mask_short(value);
+        }
+    }
+}
+
 const char *redaction_undo(const char *file, const char *text, struct arena *arena)
 {
     if (!redaction_is_applied(text)) {
@@ -243,6 +249,7 @@ const char *redaction_undo(const char *file, const char *text, struct arena *are
     struct diag unread;
     diag_init(&unread);
     secrets_select(file);
+    add_from_environment(text, arena);
     const struct yaml_node *tree = yaml_parse(file, text, strlen(text), arena, &unread);
     diag_release(&unread);
     const char *original =

@@ -7,6 +7,8 @@
 
 #include "sim/input/yaml.h"
 
+/* True for an option that takes any text, and so may hold a reference. */
+bool redaction_takes_text(const char *key);
 /* Calls secrets_add, also for the forms that the value has in a program's options, in a URL
  * and in JSON. */
 void redaction_add(const char *name, const char *value, struct arena *arena);

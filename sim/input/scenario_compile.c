@@ -19,6 +19,7 @@
 #include "sim/input/lint/effect.h"
 #include "sim/input/outages.h"
 #include "sim/input/schema.h"
+#include "sim/input/secret_places.h"
 #include "sim/input/table/access_log.h"
 #include "sim/spec/outage_test.h"
 
@@ -162,6 +163,9 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     }
     tree = tree == NULL ? NULL : apply_some(scenario, tree, settings, count, false, arena, diag);
     tree = system_files_expand(tree, folder_for(scenario, tree, arena), arena, diag);
+    if (tree != NULL) {
+        secret_places_add(changed, tree, settings, count, arena);
+    }
     tree = system_files_mark_unknown_cpus(tree, yaml_find(changed, "system"), arena);
     tree = estimator_apply(scenario, with_first_group(tree, arena), arena);
     tree = outages_with_full_seed(tree, scenario->seeds, arena);

@@ -20,6 +20,7 @@
 #include "sim/debug/trace_text.h"
 #include "sim/spec/computation.h"
 #include "sim/worker/cpu_reference.h"
+#include "sim/worker/run/runner.h"
 
 #include <argp.h>
 #include <errno.h>
@@ -266,7 +267,8 @@ static void show_command(const struct arguments *arguments, int64_t time_ns)
     printf("    inspect: squall replay %s%s", arguments->scenario,
            catalog_allows_programs() ? " --allow-processes" : "");
     for (uint32_t i = 0; i < shared_options.set_count; i++) {
-        printf(" --set '%s'", shared_options.sets[i]);
+        printf(" --set ");
+        print_quoted(stdout, shared_options.sets[i]);
     }
     printf(" --seed %s --trace text --from %lldns --until %lldns\n", arguments->seed,
            (long long)time_ns, (long long)time_ns + 1);

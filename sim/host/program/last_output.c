@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/program/last_output.h"
 
+#include "sim/base/secrets.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
 #include "sim/host/program/new_lines.h"
@@ -64,6 +65,6 @@ void last_output_add(struct sq_env *env, struct output_news news)
     keep(&output->last, news.line, now_ns);
     sample_error(env, output);
     if (news.error != NULL) {
-        keep(&output->error, news.error, now_ns);
+        keep(&output->error, secrets_mask(news.error), now_ns);
     }
 }

@@ -191,8 +191,9 @@ static void on_line(struct process *process, void *, const char *line)
         keep_line(process->log, shown, program_now(process->env));
         blame_on_line(process, restored);
         program_note_certificate_error(process->env, shown);
-        fatal_line_read(&process->log->fatal, shown, program_now(process->env));
-        uncaught_line_read(&process->log->uncaught, shown, program_now(process->env));
+        const char *signed_line = secrets_mask_early(restored);
+        fatal_line_read(&process->log->fatal, signed_line, program_now(process->env));
+        uncaught_line_read(&process->log->uncaught, signed_line, program_now(process->env));
         keep_last_output(process, shown);
     }
     ready_see_line(process, line);

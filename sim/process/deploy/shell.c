@@ -77,7 +77,7 @@ static void on_line(struct process *process, void *context, const char *line)
     if (line[0] != '\0') {
         keep_line(shell, shown);
         blame_on_line(process, restored);
-        fatal_line_read(&shell->fatal, shown, program_now(process->env));
+        fatal_line_read(&shell->fatal, secrets_mask_early(restored), program_now(process->env));
     }
     if (shell->options.label != NULL) {
         print_line(process, shell, shown);

@@ -13,6 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
 #include "sim/base/host_view.h"
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
@@ -46,20 +47,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+static void print_literal(FILE *out, const char *word, size_t length)
+{
+    const bool is_plain =
+        strspn(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_=./,:%+@") >=
+        length;
+    fputs(is_plain ? "" : "'", out);
+    for (size_t i = 0; i < length; i++) {
+        fputs(word[i] == '\'' ? "'\\''" : (char[]){word[i], '\0'}, out);
+    }
+    fputs(is_plain ? "" : "'", out);
+}
+
 void print_quoted(FILE *out, const char *word)
 {
-    bool is_plain = word[0] != '\0' &&
-                    strspn(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-                                 "-_=./,:%+@") == strlen(word);
-    if (is_plain) {
-        fputs(word, out);
-        return;
+    fputs(*word == '\0' ? "''" : "", out);
+    size_t offset = 0;
+    for (const struct secret *secret = NULL;
+         (secret = secrets_find_override(word, &offset)) != NULL; word += offset + secret->length) {
+        const char *name = secret->reference + strlen(SECRETS_PREFIX);
+        print_literal(out, word, offset);
+        fprintf(out, "\"%.*s\"", (int)strlen(name) - 1, name);
     }
-    fputc('\'', out);
-    for (; *word != '\0'; word++) {
-        fputs(*word == '\'' ? "'\\''" : (char[]){*word, '\0'}, out);
-    }
-    fputc('\'', out);
+    print_literal(out, word, strlen(word));
 }
 
 static const char *path_of(const char *setting, size_t *length)

@@ -88,6 +88,39 @@ compose dotenv envfile file variable
 kubernetes data string
 END
 
+# A password or token is known by its place, whatever its source. One that the scenario uses openly stays.
+rm -rf out && mkdir out
+cat >placed.yml <<'END'
+services:
+  web:
+    image: app
+    command: [sh, -c, 'env; echo "$$0 $$*"; echo FATAL: wrong password Zq7x-L in app; exit 1', --password, Zq1111a, '${API_TOKEN}']
+    environment: {PAY_KEY: Zq2222-long, DB_URL: 'postgres://app:Zq3333b@db/app', DB_PASSWORD: Zq7x-L, OPEN_PASSWORD: app, USE_KEY: 'true',
+                  OTHER_SECRET: wrong, PIN_KEY: '4242'}
+END
+cat >s.yaml <<'END'
+squall: 2
+name: s
+time: {warmup: 0s, limit: 1s}
+system: {compose: {files: placed.yml, imagePath: images, variables: {API_TOKEN: Zq4444-file}}, groups: {web: {options: {protocol: http, port: 80}}}}
+load: {api: {rate: 1/s, requests: [{path: /, headers: {Authorization: Bearer Zq5555-header}}]}}
+seeds: 1
+END
+override=--set=system.compose.variables.API_TOKEN=Zq6666-override
+expect 1 -- kept run run --details "${formats[@]}" "$override"
+expect 0 'API_TOKEN="\$API_TOKEN"' -- cat out/summary.text
+expect 0 -- kept report squall report out/s
+expect 1 -- kept gate squall gate out/s --details
+expect 2 -- squall replay out/s --allow-processes
+expect 1 -- kept replay env API_TOKEN=Zq6666-override squall replay out/s --allow-processes --program-log
+expect 0 'OPEN_PASSWORD=app' 'USE_KEY=true' 'PIN_KEY=4242' 'DB_PASSWORD=\*\*\*' 'OTHER_SECRET=\*\*\*' -- cat out/replay.txt
+expect 0 -- kept jobs squall plan s.yaml --allow-processes --export github "$override"
+expect 1 -- grep -raoE '.{0,60}(Zq[0-9]|N-L).{0,20}' out
+expect 0 -- env API_TOKEN=Zq6666-override squall replay out/s --allow-processes --pack s.squall
+expect 0 '^600$' -- stat -c %a s.squall
+# A signature is matched before its words are masked.
+expect_outcome 3 'none(claims("check") | select(.status == 1))' -- run --set 'knownDefects=[{signature: "process.runs * wrong password *", reason: test}]'
+
 # An error quotes no line of a Secret or an env file.
 for line in '@Zq1234' '"Zq1234' '[Zq1234' '*Zq1234' 'Zq1234: x'; do
     printf 'apiVersion: v1\nstringData:\n  password: %s\nkind: Secret\nmetadata: {name: db}\n' "$line" >typo.yml
