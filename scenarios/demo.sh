@@ -78,7 +78,7 @@ has_programs=$(squall list models | grep '^process ' || true)
 
 [ -z "$has_programs" ] || lost_write
 example retry-storm 0 'Does SQLite on Raft recover after its leader pauses for 10 s?' \
-    scenarios/metastable/retry-storm.yaml --set system.options.groupCommit=true --seeds 1
+    scenarios/metastable/retry-storm.yaml --seeds 1
 example replicas 0 'How many replicas do we need for 99.99%?' scenarios/availability/how-many-replicas.yaml
 [ -z "$has_programs" ] || outages
 

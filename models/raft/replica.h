@@ -135,12 +135,10 @@ enum {
          "voter"},                                                                                 \
         {"installSnapshotTimeout", SQ_OPTION_DURATION, "30s", "1ms..",                             \
          "time without a response after which the leader resends a snapshot"},                     \
-    {                                                                                              \
-        "groupCommit", SQ_OPTION_BOOLEAN, "false", NULL,                                           \
-            "the leader collects requests until its previous entries are committed, and then "     \
-            "proposes them together. A request waits for up to one more round trip. This avoids "  \
-            "the commit stall of libraft 0.15"                                                     \
-    }
+        {"groupCommit", SQ_OPTION_BOOLEAN, "true", NULL,                                           \
+         "the leader collects requests until its previous entries are committed, and then "        \
+         "proposes them together. A request waits for up to one more round trip. This avoids "     \
+         "the commit stall of libraft 0.15"}
 
 /* Leases need clocks that keep running. The target of a leadership transfer ignores them, and the
  * quorum that grants them must not change. */

@@ -4,13 +4,13 @@ summary: libraft 0.15.0 stops committing after a load spike with retries
 description: >
   Does libraft 0.15.0 recover from a load spike of 3 s? It commits nothing while entries arrive
   faster than one round trip. With unlimited retries, that state lasts until retries are turned off.
-  With 3 attempts per request, it recovers. The option `groupCommit` avoids the stall.
+  With 3 attempts per request, it recovers. The default, `groupCommit: true`, avoids the stall.
 labels: {class: metastable, tier: pr, flagship: "yes"}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:
   model: raft
   nodes: 3
-  options: {electionTimeout: 3s, heartbeatTimeout: 500ms, reads: log}
+  options: {electionTimeout: 3s, heartbeatTimeout: 500ms, reads: log, groupCommit: false}
   host: {cores: 4}
 network:
   default: {latency: 30ms, order: fifo}

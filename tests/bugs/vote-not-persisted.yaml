@@ -7,7 +7,6 @@ description: >
   messages and short crashes make it happen.
 labels: {plant: vote-not-persisted, check: raft.vote-once}
 time: {limit: 30s}
-system: {options: {groupCommit: true}}  # the commit stall of libraft 0.15 would let no request succeed
 network:
   default: {latency: 20ms, jitter: 60ms, order: any}
 faults:

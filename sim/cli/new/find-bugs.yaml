@@ -32,7 +32,5 @@ checks:
   - always: {invariant: members-caught-up}
   - always: {invariant: leader-stays}
 
-# Slow links can start the commit stall of libraft 0.15. It delays requests, and these checks look for other bugs.
-accept: [commit-stall]
 
 seeds: 1..1000

@@ -13,7 +13,7 @@ cat >s.yaml <<'END'
 squall: 2
 name: s
 time: {warmup: 3s, limit: 6s}
-system: {model: raft, nodes: 3, options: {electionTimeout: 500ms}}
+system: {model: raft, nodes: 3, options: {electionTimeout: 500ms, groupCommit: false}}
 network: {default: {latency: 10ms}, clients: {latency: 1ms}}
 load: {users: {rate: 200/s, startTime: 2s, workload: {updateProportion: 80%, recordCount: 50}}}
 client: {timeout: 500ms, deadline: 500ms}
@@ -31,6 +31,7 @@ else
 fi
 advice_works commit-stall run "$group"
 json "$json" '.outcomes[0].status == 0'
+expect_outcome 0 "$quiet" -- run --set system.options.groupCommit=null
 
 # Commits that are late for another reason are no stall.
 expect_outcome 0 "$quiet" -- run --set load.users.rate=5/s --set network.default.latency=80ms
