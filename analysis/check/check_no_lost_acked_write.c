@@ -12,7 +12,10 @@
  *
  * What counts as lost is what freshness.h calls stale. Each read that has an acknowledged
  * update before it counts as one comparison. With `exceptLast`, a read may miss the updates of
- * loss_window.h. */
+ * loss_window.h.
+ *
+ * If the scenario does not ask for the check (`counts_writes`), only the last final read of each
+ * key can violate it, and only if the run without faults keeps those writes. */
 #include "analysis/check/brief_time.h"
 #include "analysis/check/check.h"
 
@@ -29,6 +32,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+struct stale_read {
+    struct sq_operation operation;
+    struct freshness_verdict verdict;
+};
+
 struct lost_write {
     struct freshness freshness;
     /* Hashes of (key, value) that any load wrote through any group: a tier in front of a store
@@ -38,6 +46,8 @@ struct lost_write {
     struct losses losses;
     struct loss_windows windows;
     struct missed_writes missed;
+    struct vec stale_reads; /* struct stale_read: final ones, with `counts_writes` */
+    struct map last_reads;  /* object -> the id of its last final read */
     bool is_begun;
     uint32_t unseen; /* bits by workload: its acknowledged updates are not register writes */
 };
@@ -52,6 +62,8 @@ static void release(struct check *check)
         losses_release(&state->losses);
         loss_windows_release(&state->windows);
         missed_writes_release(&state->missed);
+        vec_release(&state->stale_reads);
+        map_release(&state->last_reads);
     }
 }
 
@@ -65,12 +77,16 @@ static void begin(struct check *check)
         losses_init(&state->losses);
         loss_windows_init(&state->windows);
         missed_writes_init(&state->missed);
+        vec_init(&state->stale_reads, sizeof(struct stale_read), UINT32_MAX);
+        map_init(&state->last_reads);
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
     state->unseen = 0;
     map_clear(&state->written);
     map_clear(&state->visited);
+    vec_clear(&state->stale_reads);
+    map_clear(&state->last_reads);
     loss_windows_begin(&state->windows, check->asked != NULL ? check->asked->except_last_ns : 0);
     losses_begin(&state->losses, check->run->spec);
     missed_writes_begin(&state->missed);
@@ -174,31 +190,13 @@ static const char *name_update(const struct kv_operation *update, uint64_t id, c
     return name;
 }
 
-static void on_complete(struct check *check, const struct sq_operation *operation)
+static void report(struct check *check, const struct sq_operation *operation,
+                   struct freshness_verdict verdict)
 {
     struct lost_write *state = check->state;
-    const struct kv_history *history = &check->run->history;
-    const struct freshness_verdict verdict = judge_read(state, history, operation);
-    check->comparisons += verdict.is_judged;
     const struct run_spec *spec = check->run->spec;
-    losses_on_complete(&state->losses, operation, verdict);
-    if (operation->step_count > 0 && operation->outcome == SQ_OUTCOME_OK) {
-        const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
-        const bool is_unseen =
-            load->workload != SPEC_WORKLOAD_REGISTER && load->update_proportion > 0;
-        state->unseen |= (uint32_t)is_unseen << load->workload;
-    }
-    if (!verdict.is_judged) {
-        return;
-    }
+    const struct kv_history *history = &check->run->history;
     const struct kv_operation *mine = kv_history_at(history, operation->id);
-    missed_writes_on_read(&state->missed, history, mine, verdict);
-    const bool is_foreign = is_unwritten(state, operation);
-    state->missed.unwritten += is_foreign && !verdict.is_stale;
-    state->missed.written += !is_foreign && operation->result != 0;
-    if (!verdict.is_stale && !is_foreign) {
-        return;
-    }
     check->missed_writes +=
         freshness_count_missed(&state->freshness, history, operation->id, &state->visited);
     const struct kv_operation *update = kv_history_at(history, verdict.update);
@@ -240,6 +238,51 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                   ", invoked at %s, returned %s%s",
                   operation->key, name_update(update, verdict.update, name), acknowledged,
                   operation->id, invoked, value, remark);
+}
+
+static void on_complete(struct check *check, const struct sq_operation *operation)
+{
+    struct lost_write *state = check->state;
+    const struct kv_history *history = &check->run->history;
+    const struct freshness_verdict verdict = judge_read(state, history, operation);
+    check->comparisons += verdict.is_judged;
+    const struct run_spec *spec = check->run->spec;
+    losses_on_complete(&state->losses, operation, verdict);
+    if (operation->step_count > 0 && operation->outcome == SQ_OUTCOME_OK) {
+        const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
+        const bool is_unseen =
+            load->workload != SPEC_WORKLOAD_REGISTER && load->update_proportion > 0;
+        state->unseen |= (uint32_t)is_unseen << load->workload;
+    }
+    if (!verdict.is_judged) {
+        return;
+    }
+    const struct kv_operation *mine = kv_history_at(history, operation->id);
+    missed_writes_on_read(&state->missed, history, mine, verdict);
+    const bool is_foreign = is_unwritten(state, operation);
+    state->missed.unwritten += is_foreign && !verdict.is_stale;
+    state->missed.written += !is_foreign && operation->result != 0;
+    if (!spec->counts_writes && (verdict.is_stale || is_foreign)) {
+        report(check, operation, verdict);
+    } else if (spec->counts_writes && spec_is_final_read(spec, operation->load) &&
+               spec->loads[operation->load % spec->load_count].loss == SPEC_LOSS_FAILS) {
+        map_put(&state->last_reads, mine->object, operation->id);
+        if (verdict.is_stale) {
+            vec_append(&state->stale_reads, &(struct stale_read){*operation, verdict});
+        }
+    }
+}
+
+static void report_settled(struct check *check)
+{
+    const struct lost_write *state = check->state;
+    for (uint32_t i = 0; i < state->stale_reads.count; i++) {
+        const struct stale_read *read = vec_at(&state->stale_reads, i);
+        const uint32_t object = kv_history_at(&check->run->history, read->operation.id)->object;
+        if (*map_find(&state->last_reads, object) == read->operation.id) {
+            report(check, &read->operation, read->verdict);
+        }
+    }
 }
 
 /* A check that finds the lost updates of the workload. The workload's own check may not. */
@@ -286,6 +329,12 @@ static void finish(struct check *check)
 {
     const struct lost_write *state = check->state;
     const struct run_spec *spec = check->run->spec;
+    if (spec->counts_writes) {
+        if (check->run->has_lost_writes && check->run->end >= 0) {
+            report_settled(check);
+        }
+        return;
+    }
     if (state->windows.windows.count > 0) {
         check->loss_windows =
             state->windows.has_older_write ? CHECK_WINDOWS_TESTED : CHECK_WINDOWS_TOO_LONG;

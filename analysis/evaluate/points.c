@@ -14,6 +14,7 @@ static const struct run_spec *recovery_question(const struct run_spec *spec, str
 {
     struct run_spec *copy = arena_memdup(arena, spec, sizeof(*spec));
     copy->check_count = 0;
+    copy->counts_writes = false;
     copy->threshold_count = 0;
     copy->expect = SPEC_EXPECT_PASS;
     /* Runs that missed the expected verdict were stored as failures, which must not hide doubts. */

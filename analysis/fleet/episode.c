@@ -386,6 +386,7 @@ void episode_derive_base(const struct run_spec *spec, int64_t limit_ns, struct a
 {
     *derived = *spec;
     derived->check_count = 0;
+    derived->counts_writes = false;
     derived->threshold_count = 0;
     derived->metastability.is_asked = false;
     derived->limit_ns = limit_ns;

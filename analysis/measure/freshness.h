@@ -13,6 +13,7 @@
 #define SQUALL_ANALYSIS_FRESHNESS_H
 
 #include "analysis/measure/kv_history.h"
+#include "sim/spec/check_kind.h"
 
 #include <stdbool.h>
 
@@ -24,7 +25,7 @@
 #define FRESHNESS_GAUGE    "client.stale"
 #define FRESHNESS_VERSIONS "client.versions-behind"
 #define FRESHNESS_AGE      "client.behind-us"
-#define FRESHNESS_LOST     "client.lost-writes"
+#define FRESHNESS_LOST     SPEC_LOST_WRITES_COUNTER
 /* Metric of a run that fails no-lost-acked-write: acknowledged writes that a later read missed. */
 #define FRESHNESS_MISSED_METRIC "missed_writes"
 

@@ -43,6 +43,7 @@ void arm_spec_leave_out(const struct run_spec *spec, struct arena *arena, struct
     const bool is_marked = spec->metastability.is_asked;
     *derived = *spec;
     derived->check_count = 0;
+    derived->counts_writes = false;
     derived->relief = (struct spec_relief){0};
     derived->faults = arena_alloc_array(arena, spec->fault_count + 1, sizeof(*derived->faults));
     derived->fault_count = 0;
@@ -112,6 +113,7 @@ void arm_spec_derive(const struct run_spec *spec, struct recovery_request reques
         arm_spec_leave_out(spec, arena, derived);
     }
     derived->check_count = spec->metastability.is_implied ? spec->check_count : 0;
+    derived->counts_writes = false;
     derived->limit_ns = request.until_ns;
     if (request.arm == ARM_PROBE) {
         add_mitigation(spec, request, arena, derived);

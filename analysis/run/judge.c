@@ -43,6 +43,9 @@
 
 #define ATTEMPTS_MAX (UINT32_C(1) << 28)
 
+/* No scenario has asked for it, so it needs no evidence, and has a row only if it fails. */
+static const struct spec_check counted_writes = {SPEC_ALWAYS, .name = SPEC_LOST_WRITES_CHECK};
+
 /* ----------------------------------------------------------------------------------- violations */
 
 bool judge_is_accepted(const struct judge *judge, const struct judge_finding *finding,
@@ -342,7 +345,7 @@ static void begin_checks(struct judge *judge)
         EVIDENCE_OF_RECOVERY | (counts_lost_writes(judge->run.spec) ? EVIDENCE_DURABILITY : 0);
     for (uint32_t i = 0; i < judge->active_count; i++) {
         struct check *check = judge->active[i];
-        needs |= check->evidence;
+        needs |= check->asked != &counted_writes ? check->evidence : 0;
         check->comparisons = 0;
         check->lost_elements = 0;
         check->unobserved = 0;
@@ -404,6 +407,9 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
         } else if (check->word == SPEC_SOMETIMES) {
             probes_ask(&judge->probes, check->name);
         }
+    }
+    if (spec->counts_writes) {
+        activate(judge, &counted_writes);
     }
     begin_checks(judge);
     judge->observer.wants_updates =
@@ -472,6 +478,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     judge->run.end =
         is_complete && !end->has_lost_program ? judge->measures.run.metrics.end_ns : -1;
     const struct sq_look last_look = {end->sim_ns, end->events, end->disks};
+    judge->run.has_lost_writes = end->has_lost_writes;
     judge->evidence.final_error = end->final_error;
     judge->run.last_look = has_limit(end) || end->disks == NULL ? NULL : &last_look;
     judge->run.again = has_limit(end) ? NULL : end->again;
@@ -511,6 +518,9 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     if (is_late && !has_limit(end)) {
         result_add_metric(result, GOODPUT_RECOVERY_METRIC_LATE, late_count);
     }
+    if (spec->counts_writes && active_named(judge, SPEC_LOST_WRITES_CHECK)->is_violated) {
+        add_row(judge, active_named(judge, SPEC_LOST_WRITES_CHECK), result);
+    }
     if (counts_lost_writes(spec)) {
         add_row(judge, &(struct check){.name = FRESHNESS_LOST, .evidence = EVIDENCE_DURABILITY},
                 result);
@@ -524,14 +534,15 @@ static void count_writes(struct judge *judge, struct run_result *result)
     const struct check *check = active_named(judge, SPEC_LOST_WRITES_CHECK);
     const struct missed_writes *missed =
         check != NULL && check->ops == &check_no_lost_acked_write ? missed_writes_of(check) : NULL;
-    const bool is_checked = missed != NULL
-                                ? !spec_has_programs(spec) || !missed_writes_look_unparsed(missed)
-                                : active_named(judge, "linearizable") != NULL;
+    const bool is_checked = missed != NULL ? (!spec_has_programs(spec) && !spec->counts_writes) ||
+                                                 !missed_writes_look_unparsed(missed)
+                                           : active_named(judge, "linearizable") != NULL;
     /* The reads of transactions are no operations of a register, so they would confirm nothing. */
     const bool is_read = !check_has_steps(spec) || (missed != NULL && check->comparisons > 0);
     if (is_checked && is_read) {
         struct write_counting counting = {.may_be_stale =
-                                              missed == NULL || missed_writes_look_stale(missed),
+                                              missed == NULL || missed_writes_look_stale(missed) ||
+                                              (spec->counts_writes && !check->is_violated),
                                           .has_other_writers = check_has_steps(spec)};
         const struct vec *faults = &judge->measures.run.metrics.faults;
         if (faults->count > 0) {

@@ -29,7 +29,7 @@ struct replica_report;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 52
+#define JUDGE_NUMBER 53
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,
@@ -95,6 +95,7 @@ struct judge_end {
     int64_t start_ns;                   /* that the services took to become ready before time 0 */
     const char *final_error;            /* as in struct world; may be NULL */
     bool has_lost_program; /* squall has caused the failure of one, so recovery is not judged */
+    bool has_lost_writes;  /* with `counts_writes`: faults explain the writes that are missing */
     const struct replica_report *replicas; /* NULL: they were not examined */
 };
 /* After world_finish. If a check of recovery lacks a branch, it leaves a request in `end->flows`.

@@ -78,6 +78,14 @@ static void review_checks(struct tabling *tabling, uint32_t cell, struct outage_
             outage->data = data > outage->data ? data : outage->data;
         }
     }
+    const struct check_row *counted = figures_check(tabling->figures, cell, SPEC_LOST_WRITES_CHECK);
+    const struct outcome_writes *writes = &tabling->outcome->cells[cell].writes;
+    if (outage->spec->counts_writes && writes->acknowledged > 0) {
+        const enum outage_data data = counted != NULL                            ? data_of(counted)
+                                      : writes->missed + writes->unconfirmed > 0 ? DATA_UNKNOWN
+                                                                                 : DATA_KEPT;
+        outage->data = data > outage->data ? data : outage->data;
+    }
     for (uint32_t i = 0; i < outage->spec->group_count && outage->data == DATA_KEPT; i++) {
         if (stores_observation(tabling->query, cell, outage->spec->groups[i].name, REACHED_UNREAD) >
             0) {

@@ -375,4 +375,5 @@ const struct sq_model model_bolt_log = {
     .roles = 1 << SQ_ROLE_LEADER,
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
+    .fault_model = "{mayLoseWrites: true}",
 };

@@ -300,4 +300,5 @@ const struct sq_model model_fleet = {
     .roles = 1 << SQ_ROLE_NONE,
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
+    .fault_model = "{mayLoseWrites: true}",
 };

@@ -452,4 +452,5 @@ const struct sq_model model_quorum = {
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
     .describe = describe,
+    .fault_model = "{mayLoseWrites: true}",
 };

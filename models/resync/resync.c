@@ -249,4 +249,5 @@ const struct sq_model model_resync = {
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
     .describe = describe,
+    .fault_model = "{mayLoseWrites: true}",
 };

@@ -804,4 +804,5 @@ const struct sq_model model_server = {
     .roles = 1 << SQ_ROLE_LEADER,
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
+    .fault_model = "{mayLoseWrites: true}",
 };

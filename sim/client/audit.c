@@ -10,7 +10,8 @@
  * A key is read as the load's own reads do it. So queues are emptied, one element after the other,
  * and a bank's accounts are read all at once. Watchers poll until they have received the last
  * acknowledged change, for at most WATCH_NS. A set that lacks an acknowledged element is read
- * again until a deadline, because a background job may still add it.
+ * again until a deadline, because a background job may still add it. So is a register that misses
+ * a write, unless a check demands fresh reads.
  *
  * Where replicas are to be the same in the end, they are left alone for SETTLE_NS; where it matters
  * what is there then, nobody reads before, and they are left alone once more, as a queue that was
@@ -21,6 +22,7 @@
 #include "sim/base/map.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/client/missing_writes.h"
 #include "sim/client/reader.h"
 #include "sim/client/request.h"
 #include "sim/client/session.h"
@@ -31,6 +33,8 @@
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
 #include "sim/host/program/final_restart.h"
+#include "sim/spec/check_kind.h"
+#include "sim/spec/http_session.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"
@@ -79,10 +83,11 @@ struct audit {
     struct map elements; /* the acknowledged elements of sets, which are unique, to their keys */
     struct map sizes;    /* keys to the number of those */
     int64_t elements_due_ns;
+    struct missing_writes missing;
 };
 
 /* Workloads of steps are there to be judged, by whatever check. */
-bool audit_is_wanted(const struct run_spec *spec)
+bool audit_is_asked(const struct run_spec *spec)
 {
     static const char *const wanting[] = {"no-lost-acked-write",
                                           "linearizable",
@@ -107,11 +112,16 @@ bool audit_is_wanted(const struct run_spec *spec)
     }
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const char *counter = spec->thresholds[i].gauge.name;
-        if (counter != NULL && strcmp(counter, "client.lost-writes") == 0) {
+        if (counter != NULL && strcmp(counter, SPEC_LOST_WRITES_COUNTER) == 0) {
             return true;
         }
     }
     return false;
+}
+
+bool audit_is_wanted(const struct run_spec *spec)
+{
+    return spec->counts_writes || audit_is_asked(spec);
 }
 
 static void add_key(struct audit *audit, struct map *seen, uint32_t load, uint64_t key)
@@ -134,6 +144,7 @@ static void collect_keys(struct audit *audit)
 {
     const struct world *world = audit->world;
     const struct history *history = &world->history;
+    const bool reads_all = audit_is_asked(world->spec);
     struct map seen;
     map_init(&seen);
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -142,7 +153,8 @@ static void collect_keys(struct audit *audit)
             operation->process >= audit->process ? operation->process + 1 : audit->process;
         /* Each attempt may have added an element, and each replica may return it once. */
         audit->takes_max += (uint64_t)operation->attempts * (world->node_count + 1);
-        if (operation->outcome != SQ_OUTCOME_OK || operation->load >= world->load_count) {
+        if (operation->outcome != SQ_OUTCOME_OK || operation->load >= world->load_count ||
+            (!reads_all && world->spec->loads[operation->load].loss == SPEC_LOSS_UNCOUNTED)) {
             continue;
         }
         if (operation->kind == SQ_KV_UPDATE) {
@@ -193,6 +205,25 @@ static void read_again(void *context, struct sched_event *event)
     read_key(load, event->words[0], TURN_REPEATED);
 }
 
+static void read_later(struct audit_load *load, uint64_t key, int64_t due_ns)
+{
+    struct world *world = load->audit->world;
+    struct sched_event *event =
+        sched_push(&world->sched, min_i64(world_now(world) + REPEAT_NS, due_ns), NULL);
+    event->fire = read_again;
+    event->context = load;
+    event->kind = TRACE_LOAD;
+    event->words[0] = key;
+    load->running++;
+}
+
+/* The session of an HTTP load repeats the reads of its records itself. */
+static bool may_settle(const struct run_spec *spec, uint32_t load, const struct sq_operation *read)
+{
+    return spec->counts_writes && spec->loads[load].loss == SPEC_LOSS_FAILS &&
+           read->kind == SQ_KV_READ && read->key < SPEC_RECORD_KEYS;
+}
+
 /* Repetition would sooner or later hit a replica that is complete, and hide one that is not. One
  * further read therefore decides, whatever it returns. */
 static void await_elements(struct audit_load *load, const struct sq_operation *read,
@@ -205,13 +236,7 @@ static void await_elements(struct audit_load *load, const struct sq_operation *r
             read_key(load, read->key, TURN_LAST);
         }
     } else if (turn != TURN_LAST && now_ns < audit->elements_due_ns) {
-        struct sched_event *event = sched_push(
-            &audit->world->sched, min_i64(now_ns + REPEAT_NS, audit->elements_due_ns), NULL);
-        event->fire = read_again;
-        event->context = load;
-        event->kind = TRACE_LOAD;
-        event->words[0] = read->key;
-        load->running++;
+        read_later(load, read->key, audit->elements_due_ns);
     }
 }
 
@@ -236,6 +261,10 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     } else if (operation->outcome == SQ_OUTCOME_OK &&
                world->spec->loads[load->index].workload == SPEC_WORKLOAD_SET) {
         await_elements(load, operation, (enum audit_turn)(word >> 32));
+    } else if (operation->outcome == SQ_OUTCOME_OK &&
+               may_settle(world->spec, load->index, operation) &&
+               missing_writes_await(&audit->missing, operation, word >> 32 == TURN_REPEATED)) {
+        read_later(load, operation->key, audit->missing.due_ns);
     }
     read_more(load);
 }
@@ -316,10 +345,13 @@ static void read_more(struct audit_load *load)
 static void read_all(struct audit *audit)
 {
     collect_keys(audit);
+    if (audit->world->spec->counts_writes) {
+        missing_writes_init(&audit->missing, audit->world->spec, &audit->world->history);
+    }
     audit->takes_left = audit->world->history.count;
     for (uint32_t i = 0; i < audit->load_count; i++) {
         read_more(&audit->loads[i]);
-        if (load_watchers(audit->world->loads[i]) != NULL) {
+        if (load_watchers(audit->world->loads[i]) != NULL && audit_is_asked(audit->world->spec)) {
             start_watchers(&audit->loads[i]);
         }
     }
@@ -520,6 +552,11 @@ bool audit_advance(struct audit *audit)
     return audit->is_reading && !audit->is_unsettled;
 }
 
+uint64_t audit_missing_count(const struct audit *audit)
+{
+    return audit != NULL ? audit->missing.count : 0;
+}
+
 int64_t audit_end_ns(const struct audit *audit)
 {
     return audit->end_ns;
@@ -549,6 +586,7 @@ void audit_free(struct audit *audit)
     }
     map_release(&audit->elements);
     map_release(&audit->sizes);
+    missing_writes_release(&audit->missing);
     free(audit->loads);
     free(audit);
 }

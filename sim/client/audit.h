@@ -11,7 +11,11 @@
 struct audit;
 
 /* Does the spec ask for a check that needs it? */
+bool audit_is_asked(const struct run_spec *spec);
+/* The same, or the run counts its writes without a check. */
 bool audit_is_wanted(const struct run_spec *spec);
+/* The keys of such a run that still missed a write after the replicas had settled. */
+uint64_t audit_missing_count(const struct audit *audit);
 /* Begins; one audit a run. NULL: none is wanted. */
 struct audit *audit_start(struct world *world);
 /* To be called after every event: starts to read once the loads are at rest. True when all has been

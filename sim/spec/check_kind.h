@@ -8,19 +8,20 @@
 
 #include <stdint.h>
 
-#define SPEC_CRASH_PREFIX      "crash:" /* the signal follows, or the name of a checker */
-#define SPEC_EXIT_PREFIX       "exit:"  /* the exit status follows */
-#define SPEC_RUNS_CHECK        "process.runs"
-#define SPEC_AGREES_CHECK      "process.agrees"
-#define SPEC_VALUES_CHECK      "process.values"
-#define SPEC_REPLIES_CHECK     "process.replies"
-#define SPEC_ANTITHESIS        "antithesis"
-#define SPEC_TEMPLATES_CHECK   "antithesis.commands"
-#define SPEC_REPLICAS_CHECK    "replicas-agree"
-#define SPEC_FAILOVER_CHECK    "fails-over"
-#define SPEC_LOST_WRITES_CHECK "no-lost-acked-write"
-#define SPEC_OUTAGE_CHECK      "requests-recover"
-#define SPEC_RECOVERS_CHECK    "recovers" /* an `eventually` without a name */
+#define SPEC_CRASH_PREFIX        "crash:" /* the signal follows, or the name of a checker */
+#define SPEC_EXIT_PREFIX         "exit:"  /* the exit status follows */
+#define SPEC_RUNS_CHECK          "process.runs"
+#define SPEC_AGREES_CHECK        "process.agrees"
+#define SPEC_VALUES_CHECK        "process.values"
+#define SPEC_REPLIES_CHECK       "process.replies"
+#define SPEC_ANTITHESIS          "antithesis"
+#define SPEC_TEMPLATES_CHECK     "antithesis.commands"
+#define SPEC_REPLICAS_CHECK      "replicas-agree"
+#define SPEC_FAILOVER_CHECK      "fails-over"
+#define SPEC_LOST_WRITES_CHECK   "no-lost-acked-write"
+#define SPEC_LOST_WRITES_COUNTER "client.lost-writes"
+#define SPEC_OUTAGE_CHECK        "requests-recover"
+#define SPEC_RECOVERS_CHECK      "recovers" /* an `eventually` without a name */
 /* An episode that does not recover violates the first. If a repair ends its outage, it violates the
  * second instead (sim/worker/episode/episode_run.h). */
 #define EPISODE_CHECK         "metastable-candidate"

@@ -243,6 +243,9 @@ enum spec_value_format {
     SPEC_VALUES_TEXT,
 };
 
+/* What the loss of an acknowledged write means, if the run has `counts_writes`. */
+enum spec_loss { SPEC_LOSS_UNCOUNTED, SPEC_LOSS_REPORTED, SPEC_LOSS_FAILS };
+
 struct spec_load {
     const char *name;
     enum spec_executor executor;
@@ -282,6 +285,7 @@ struct spec_load {
     uint32_t steps_max;
     bool is_paired; /* closed loop: each user updates a key and then reads it, again and again */
     uint32_t read_back_count; /* latest writes that are read back after a restart */
+    enum spec_loss loss;
     uint32_t value_bytes;     /* padding of an update */
     bool is_trigger;          /* of the four arms: the control arm does without it */
     uint32_t region;          /* where its clients stand: index + 1; 0 = nowhere */
@@ -397,6 +401,7 @@ struct run_spec {
     uint32_t seeds_per_boot;
     struct spec_check *checks;
     uint32_t check_count;
+    bool counts_writes; /* of some loads, although no check asks for that */
     struct spec_known *known;
     uint32_t known_count;
     enum spec_expect expect;

@@ -107,6 +107,7 @@ struct run_spec capacity_closed_loop(const struct run_spec *spec, uint32_t index
     }
     derived.fault_count = 0;
     derived.check_count = 0;
+    derived.counts_writes = false;
     derived.has_one_history = false;
     derived.limit_ns = load->start_ns + TRIAL_NS_MAX;
     derived.event_limit = UINT64_MAX;

@@ -456,4 +456,5 @@ const struct sq_model model_branch = {
     .name_count = sizeof(names) / sizeof(names[0]),
     .steps = REQUEST_STEPS,
     .describe = exchange_describe,
+    .fault_model = "{mayLoseWrites: true}",
 };

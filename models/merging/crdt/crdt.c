@@ -207,4 +207,5 @@ const struct sq_model model_crdt = {
     .name_count = sizeof(names) / sizeof(names[0]),
     .steps = REQUEST_STEPS & ~(1U << SQ_STEP_ID | 1U << SQ_STEP_SCAN),
     .describe = gossip_describe,
+    .fault_model = "{mayLoseWrites: true}",
 };

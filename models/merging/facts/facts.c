@@ -668,4 +668,5 @@ const struct sq_model model_facts = {
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
     .describe = exchange_describe,
+    .fault_model = "{mayLoseWrites: true}",
 };

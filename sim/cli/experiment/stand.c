@@ -226,6 +226,7 @@ bool stand_run(struct stand *stand, const struct stand_run *run)
     spec.warmup_ns = 0;
     spec.window_ns = stand->timeout_ns / QUARTERS > 0 ? stand->timeout_ns / QUARTERS : 1;
     spec.check_count = 0;
+    spec.counts_writes = false;
     spec.metastability.is_asked = false;
     spec.fault_count = 0;
     spec.faults = arena_alloc_array(&stand->arena, 1, sizeof(*spec.faults));

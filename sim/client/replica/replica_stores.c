@@ -358,7 +358,7 @@ static enum replica_gap prepare_reads(struct replica_store *store, enum kind kin
         return REPLICA_GAP_RECOVERY_TEST;
     }
     replica_keys_collect(store);
-    store->table.is_durable = audit_is_wanted(spec);
+    store->table.is_durable = audit_is_asked(spec);
     store->is_read = store->table.key_count > 0;
     return store->is_read ? REPLICA_NO_GAP : REPLICA_GAP_NO_KEYS;
 }

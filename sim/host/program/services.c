@@ -593,7 +593,7 @@ bool services_on_client_loop(struct sq_env *env)
         service->looping_since_ns = is_excused ? 0 : now_ns;
     }
     service->watched_until_ns = now_ns + SERVICES_CLIENT_DELAY_NS + VERDICT_STABLE_NS;
-    return !is_excused && ((!has_servers && audit_is_wanted(world->spec)) ||
+    return !is_excused && ((!has_servers && audit_is_asked(world->spec)) ||
                            now_ns - service->looping_since_ns >= lifecycle_ready_timeout_ns(env));
 }
 

@@ -156,7 +156,6 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
 {
     add_limits_of_recreation(deployment, out);
     bool has_heading = false;
-    bool has_data = false;
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
         const char *unchecked = why_unchecked(deployment, service);
@@ -171,7 +170,6 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
             text_add(out, "# Not tested, with the lines to add under each key:\n");
         }
         has_heading = true;
-        has_data |= unchecked != NULL;
         struct text line;
         text_init(&line);
         text_printf(&line, "%s:", service->name);
@@ -197,10 +195,6 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
             (unchecked != NULL || (service->no_load != NULL && may_listen(deployment, service)))) {
             add_lines(deployment, service, out);
         }
-    }
-    if (has_data) {
-        text_add(out, "#   A load that writes also needs checks: [always: {invariant: "
-                      "no-lost-acked-write}]\n");
     }
     add_stand_ins(deployment, out);
     add_curl_advice(deployment, out);

@@ -148,6 +148,11 @@ static void put_system(const struct deployment *deployment, struct outline *scen
             outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
                         "oneShot", "setup", "it completed in a run without faults");
         }
+        if (deployment_leads_load(deployment, service) && service->store.protocol != NULL &&
+            !deployment_is_durable(service)) {
+            outline_put(group_of(deployment, scenario, target_of(service)), "faultModel",
+                        "{mayLoseWrites: true}", service->store.volatile_because);
+        }
         put_readiness(deployment, service, scenario);
         if (service->stands_for != NULL) {
             struct outline *entry =

@@ -10,6 +10,7 @@
 
 #include "sim/base/order.h"
 #include "sim/input/build/build_episodes.h"
+#include "sim/input/build/build_writes.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/spec/fault_background.h"
@@ -610,4 +611,5 @@ void build_judging(struct build *build)
     }
     build_thresholds(build);
     build_episode_goals(build);
+    build_write_counts(build);
 }

@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
+#include "sim/input/build/build_writes.h"
 #include "sim/input/build/cluster.h"
 #include "sim/spec/check_kind.h"
 #include "sim/spec/cluster.h"
@@ -214,16 +215,6 @@ void build_episodes(struct build *build, struct view view, struct spec_fleet *fl
     }
 }
 
-static bool has_reads(const struct spec_load *load)
-{
-    bool reads =
-        load->requests == NULL && load->update_proportion + load->insert_proportion < RNG_ALWAYS;
-    for (uint32_t i = 0; load->requests != NULL && i < load->request_count; i++) {
-        reads |= load->requests[i].operation == SPEC_HTTP_READ;
-    }
-    return reads;
-}
-
 /* A built-in model may hold no data, and a client that only writes may be unable to read. Their
  * losses are measured only on request. */
 void build_episode_goals(struct build *build)
@@ -245,7 +236,7 @@ void build_episode_goals(struct build *build)
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
         episodes->measures_loss |=
-            (asks_loss || (part_has_user_code(spec) && has_reads(&spec->loads[i]))) &&
+            (asks_loss || (part_has_user_code(spec) && build_load_reads(&spec->loads[i]))) &&
             spec_load_writes_registers(&spec->loads[i]);
     }
 }

@@ -95,9 +95,10 @@ static const struct schema_key fault_model_keys[] = {
     {.name = "mayLoseWrites",
      .type = SCHEMA_BOOLEAN,
      .description =
-         "Whether the store loses acknowledged writes by design, as one in memory does. The "
-         "episodes of an availability estimate then report how often, and do not fail "
-         "'no-lost-acked-write'. Only that of the first group counts. Default: false",
+         "Whether the store loses acknowledged writes by design, as one in memory does. A run "
+         "without a check of durability then reports lost writes, and does not fail. The episodes "
+         "of an availability estimate never fail 'no-lost-acked-write' if the first group has it. "
+         "Default: false, unless the group's model declares it",
      .example = "true"},
     {.name = "writeCopies",
      .type = SCHEMA_COUNT,

@@ -31,6 +31,7 @@
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/run/cause_export.h"
 #include "sim/worker/run/certificate_doubt.h"
+#include "sim/worker/run/control/loss_reference.h"
 #include "sim/worker/run/control/reference_run.h"
 #include "sim/worker/run/control/replica_reference.h"
 #include "sim/worker/stall_pace.h"
@@ -433,6 +434,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
         .start_ns = startup_duration_ns(world),
         .final_error = world->final_error,
         .has_lost_program = limit_note_has_lost_program(world),
+        .has_lost_writes = loss_reference_confirms(runner),
     };
     do {
         judge_request_branches(runner->judge, &end);

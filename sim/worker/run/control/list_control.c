@@ -45,6 +45,7 @@ static void repeat(const struct runner *runner, struct world *world, void *conte
     struct run_spec *spec = arena_alloc(&runner->world->arena, sizeof(*spec));
     arm_spec_leave_out(runner->world->spec, &runner->world->arena, spec);
     spec->check_count = runner->world->spec->check_count; /* they ask for the final reads */
+    spec->counts_writes = runner->world->spec->counts_writes;
     spec->outage = NULL;
     leave_out_restarts(spec, &runner->world->arena);
     world_reset(world, spec, runner->world->own_seed, NULL);

@@ -53,6 +53,7 @@ static const struct run_spec *longer_spec(const struct run_spec *own, struct are
     }
     spec->limit_ns += own->regression.within_ns;
     spec->check_count = 0;
+    spec->counts_writes = false;
     spec->outage = NULL;
     return spec;
 }
