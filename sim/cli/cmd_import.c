@@ -5,6 +5,7 @@
 
 #include "sim/cli/import_survey.h"
 #include "sim/import/import.h"
+#include "sim/input/secret_places.h"
 
 #include <argp.h>
 #include <inttypes.h>
@@ -179,6 +180,7 @@ int cmd_import(int argc, char **argv)
 {
     static const struct argp argp = {options, parse, "[KIND] FILE...", doc, NULL, add_kinds, NULL};
     struct arguments arguments = {0};
+    secret_places_ignore();
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct diag diag;
     struct text out;

@@ -355,7 +355,9 @@ bool scenario_setting_parse(const struct scenario *scenario, const char *text, s
     size_t path_size = (size_t)(equals - text);
     place.column = (uint32_t)path_size + 2;
     if (equals[1] == '\0') {
-        return diag_error(diag, place, 1, MISTAKE_MISSING_VALUE, "'%s' has no value", text);
+        return diag_error(
+            diag, place, 1, MISTAKE_MISSING_VALUE,
+            "'%s' has no value. If a shell variable should give it, export that first", text);
     }
     /* Blanks in place of the path keep the columns. */
     char *padded = arena_strdup(arena, text);

@@ -180,9 +180,19 @@ static bool is_open(const char *open, const char *value)
     return false;
 }
 
+static bool are_ignored;
+
+void secret_places_ignore(void)
+{
+    are_ignored = true;
+}
+
 void secret_places_add(const struct yaml_node *written, const struct yaml_node *expanded,
                        const struct scenario_setting *settings, uint32_t count, struct arena *arena)
 {
+    if (are_ignored) {
+        return;
+    }
     struct search search = {.arena = arena};
     vec_init(&search.found, sizeof(struct found), UINT32_MAX);
     text_init(&search.open);

@@ -11,5 +11,7 @@
 void secret_places_add(const struct yaml_node *written, const struct yaml_node *expanded,
                        const struct scenario_setting *settings, uint32_t count,
                        struct arena *arena);
+/* For `squall import`, whose scenario is itself the place of such values: it finds none. */
+void secret_places_ignore(void);
 
 #endif
