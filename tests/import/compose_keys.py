@@ -115,6 +115,7 @@ services:
   tty: [true, options.stdinOpen, 'true']
   security_opt: [['seccomp:unconfined'], options.unconfined, 'true']
   devices: [['/dev/watchdog0:/dev/watchdog'], options.devices, [/dev/watchdog]]
+  cap_drop: [[ALL], options.droppedCapabilities, [ALL]]
   cap_add: [[IPC_LOCK], options.extraCapabilities, [IPC_LOCK]]
   configs.source: [{configs: []}, options.readOnly, [/run/secrets/x]]
   configs.target: [/c, options.mounts./c, [./file]]
@@ -137,7 +138,7 @@ configs:
 VALUES = yaml.safe_load('''
 {expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
  pull_policy: always, pull_refresh_after: 1h, develop: {watch: []},
- cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1,
+ mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1,
  cpu_count: 2, cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,
  update_config: {parallelism: 1}, pid: host, ipc: host,
  rollback_config: {parallelism: 1}, delay: 1s, window: 1s, cpus: '1', memory: 1g, priority: 1, gw_priority: 1,

@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define DOCKER_GRACE_NS (10 * NS_PER_S)
 /* Docker's backoff. */
@@ -146,6 +147,36 @@ static const struct yaml_node *devices_of(struct compose_map *map, const struct 
     return paths;
 }
 
+static const char *capability_name(const char *text)
+{
+    return strncasecmp(text, "CAP_", strlen("CAP_")) == 0 ? text + strlen("CAP_") : text;
+}
+
+static bool has_capability(const struct yaml_node *list, const char *name)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; list != NULL && list->kind == YAML_SEQUENCE && i < list->count; i++) {
+        is_found |= strcasecmp(capability_name(convert_text(list->items[i], "")), name) == 0;
+    }
+    return is_found;
+}
+
+/* Unlike containerd, Docker lets `cap_add` win, unless that has ALL and a capability is named. */
+static const struct yaml_node *dropped_of(struct compose_map *map, const struct yaml_node *service)
+{
+    const struct yaml_node *added = convert_at(service, "cap_add");
+    const struct yaml_node *written = convert_at(service, "cap_drop");
+    const struct yaml_node *dropped = NULL;
+    for (uint32_t i = 0; written != NULL && written->kind == YAML_SEQUENCE && i < written->count;
+         i++) {
+        const char *name = capability_name(convert_text(written->items[i], ""));
+        const bool stays = !has_capability(added, name) ||
+                           (has_capability(added, "ALL") && strcasecmp(name, "ALL") != 0);
+        dropped = stays ? convert_append(map->arena, dropped, written->items[i]) : dropped;
+    }
+    return convert_literal(map->arena, dropped);
+}
+
 static const struct yaml_node *program_options(struct compose_map *map,
                                                const struct yaml_node *name,
                                                const struct yaml_node *service)
@@ -174,6 +205,7 @@ static const struct yaml_node *program_options(struct compose_map *map,
     }
     options = convert_with(map->arena, options, "extraCapabilities",
                            convert_literal(map->arena, convert_at(service, "cap_add")));
+    options = convert_with(map->arena, options, "droppedCapabilities", dropped_of(map, service));
     options = convert_with(map->arena, options, "devices", devices_of(map, service));
     if (strcmp(convert_text(service, "tty"), "true") == 0 ||
         strcmp(convert_text(service, "stdin_open"), "true") == 0) {
