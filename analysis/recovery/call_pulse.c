@@ -75,6 +75,7 @@ struct call_pulse call_pulse_of(const struct request_flow *hop, struct call_sele
         }
         pulse.count += call->reply != CALL_HELD;
         pulse.replies += is_reply(call);
+        pulse.sent_bytes += call->sent_bytes;
         pulse.held_ns += until_ns - at_ns;
         pulse.busy_s += until_s - max_i64(at_ns / NS_PER_S, idle_s);
         pulse.turns += pulse.turns == 0 || pause_ns > NS_PER_S;

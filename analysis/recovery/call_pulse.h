@@ -32,6 +32,7 @@ struct call_pulse {
     int64_t last_ns;  /* `from_ns` without a call */
     int64_t pause_ns; /* the longest before a call, also before the first */
     int64_t pause_end_ns;
+    int64_t sent_bytes; /* in the requests of the replies */
     uint32_t size_max;
     bool has_work; /* something cannot have been a keep-alive */
 };

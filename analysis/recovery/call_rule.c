@@ -8,7 +8,8 @@
  *   the reference. Keep-alives, such as a pool's pings, need not resume.
  * - Low rate: in the second half of the time after the faults, the rate is clearly below three
  *   quarters of the reference's lowest rate. Or a steady rate has fallen with the number of lasting
- *   connections, as when 1 of 8 workers dies. This applies only if the loads have fixed rates.
+ *   connections, as when 1 of 8 workers dies. This applies only if the loads have fixed rates,
+ *   and the requests have not grown by a quarter.
  *
  * Suspect calls count as lost if too many are missing to be chance. A low rate must also have been
  * measured over at least 75 s. Calls that have only moved to another node or name are fine
@@ -222,6 +223,18 @@ static bool has_rate(const struct comparison *comparison)
            length_of(comparison->late) >= VERDICT_LONG_GRACE_NS;
 }
 
+/* A caller that has enlarged its batches needs fewer calls for the same work. */
+static bool has_larger_calls(const struct comparison *comparison)
+{
+    const struct call_pulse own = call_pulse_of(comparison->own, comparison->late);
+    const struct call_pulse usual = call_pulse_of(comparison->usual, comparison->late);
+    if (own.replies == 0 || usual.replies == 0) {
+        return false;
+    }
+    const int64_t usual_bytes = usual.sent_bytes / usual.replies;
+    return own.sent_bytes / own.replies > usual_bytes + (usual_bytes / VERDICT_CHANGE_ONE_IN);
+}
+
 /* One of several threads may be stuck. */
 static enum call_state state_of_rate(const struct comparison *comparison)
 {
@@ -266,7 +279,7 @@ struct call_answer call_rule(const struct call_question *question)
                                  .is_silent = true,
                                  .from_ns = deficit.from_ns,
                                  .usual = silence.missed};
-    if (answer.state == CALLS_FINE && has_rate(&comparison)) {
+    if (answer.state == CALLS_FINE && has_rate(&comparison) && !has_larger_calls(&comparison)) {
         deficit = comparison.late;
         answer = (struct call_answer){.state = state_of_rate(&comparison),
                                       .from_ns = deficit.from_ns,

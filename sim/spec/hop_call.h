@@ -40,6 +40,7 @@ struct hop_call {
     int64_t until_ns;           /* the same, or the end of the hold; FLOW_NEVER: it is in force */
     uint32_t next[CALL_LEVELS]; /* the index of the next call of its kind at each level */
     uint32_t connection;        /* 1 + the index of the first call on its connection */
+    uint32_t sent_bytes;        /* by the caller, since the last call on that connection */
     uint16_t caller;            /* the node that opened the connection */
     uint16_t callee;
     uint16_t size; /* of CALL_DATA; at most UINT16_MAX */

@@ -114,6 +114,8 @@ void call_log_close(struct call_log *log)
 void call_log_reply(struct call_log *log, const struct dialogue *dialogue,
                     enum dialogue_event event, const struct dialogue_origin *origin)
 {
+    const uint32_t sent_bytes = log->sent_bytes;
+    log->sent_bytes = 0;
     ASSERT(event != DIALOGUE_REQUEST && event != DIALOGUE_REJECTED);
     end_wait(log);
     if (!counts_calls(log) || event == DIALOGUE_UNTRACKED || dialogue->protocol == NULL) {
@@ -124,7 +126,8 @@ void call_log_reply(struct call_log *log, const struct dialogue *dialogue,
     add(log,
         (struct call_words){is_upkeep ? "" : origin->name.text,
                             reply != CALL_GOOD ? dialogue->error : NULL},
-        (struct hop_call){.reply = (uint8_t)reply, .may_be_keep_alive = is_upkeep});
+        (struct hop_call){
+            .sent_bytes = sent_bytes, .reply = (uint8_t)reply, .may_be_keep_alive = is_upkeep});
     vec_append(&hop_of(log)->requests,
                &(struct flow_request){origin->sent_ns - log->world->startup_ns, now_of(log),
                                       reply == CALL_FAILED ? SQ_E_UNAVAILABLE : SQ_OK,
@@ -183,6 +186,7 @@ static const char *name_of_data(const struct call_log *log, const struct dialogu
 void call_log_arrival(struct call_log *log, const struct dialogue *dialogue,
                       enum dialogue_side side, size_t size)
 {
+    log->sent_bytes += side == DIALOGUE_CALLER ? (uint32_t)size : 0;
     const struct dialogue_pending *oldest = dialogue->first;
     const bool may_wait =
         oldest != NULL && (oldest->origin.name.purpose == PURPOSE_WAIT || is_responding(dialogue));

@@ -19,6 +19,7 @@ struct call_log {
     bool is_closed;    /* by either end, so nothing is in force */
     uint32_t wait;     /* 1 + the index of the hold of the oldest pending request; 0: it has none */
     uint32_t connection; /* as in struct hop_call; 0: it has had no call */
+    uint32_t sent_bytes; /* since its last reply */
     uint32_t subscription_count;
     struct call_subscription *subscriptions;
 };

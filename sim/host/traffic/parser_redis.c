@@ -58,6 +58,7 @@ static enum kind kind_of(const char *text)
         {"message", KIND_MESSAGE},
         {"pmessage", KIND_MESSAGE},
         {"smessage", KIND_MESSAGE},
+        {"invalidate", KIND_MESSAGE},
     };
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
         if ((text[0] | 0x20) == words[i].word[0] && is_word(text, words[i].word)) {
@@ -253,6 +254,9 @@ static bool read_reply(struct dialogue *dialogue, struct dialogue_reader *reader
         }
         if (reader->index == 1 && (reader->flags & MAY_BE_PUBSUB) != 0) {
             reader->kind = kind_of(reader->head);
+            if (reader->kind == KIND_MESSAGE) { /* an invalidation has no channel */
+                dialogue->channel = call_name_of(CALL_VERB_PUSH, reader->head);
+            }
         } else if (reader->index == 2 && reader->kind != KIND_PLAIN) { /* a channel or pattern */
             dialogue->channel = call_name_of(
                 reader->kind == KIND_MESSAGE ? CALL_VERB_PUSH : "SUBSCRIBE", reader->head);
