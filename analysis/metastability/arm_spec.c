@@ -138,7 +138,8 @@ struct recovery_request arm_spec_recall(const struct run_spec *spec, enum run_ar
         row != nullptr && row->is_shed ? SPEC_PROBE_SHED : test->probe};
 }
 
-/* Each longer arm has its own copy of a load that it holds. A repeated log may end too early. */
+/* Each longer arm has its own copy of a load that it holds. A repeated log may end too early.
+ * The users of a closed load sleep until the end of a mitigation. */
 bool arm_spec_can_continue(const struct run_spec *paused, const struct run_spec *derived)
 {
     const bool is_held = paused->limit_ns > paused->metastability.watch_ns;
@@ -147,7 +148,9 @@ bool arm_spec_can_continue(const struct run_spec *paused, const struct run_spec 
                    metrics_are_alike(paused, derived);
     for (uint32_t i = 0; i < paused->load_count && is_same; i++) {
         const int64_t end_ns = spec_load_end(&paused->loads[i]);
-        is_same = spec_load_is_surge(paused, i) == spec_load_is_surge(derived, i) &&
+        const bool awaits_relief = paused->relief.is_shed && spec_load_is_closed(&paused->loads[i]);
+        is_same = !awaits_relief &&
+                  spec_load_is_surge(paused, i) == spec_load_is_surge(derived, i) &&
                   (end_ns == spec_load_end(&derived->loads[i]) || end_ns > derived->limit_ns);
     }
     return is_same;

@@ -109,14 +109,28 @@ int64_t arm_series_healthy_ns(const struct recovery_arm *arm, const struct recov
     return -1;
 }
 
+bool arm_series_is_storm(const struct recovery_arm *arm)
+{
+    const struct fault_gap time = after_trigger(arm);
+    const struct window_sum last = sum_of(arm, last_from_ns(arm, time), INT64_MAX);
+    return time.from_ns <= time.until_ns - VERDICT_GRACE_NS && last.good == 0 &&
+           last.judged_attempts > last.judged && 2 * last.timeouts > last.attempts;
+}
+
+bool arm_series_has_backlog(const struct recovery_arm *probe)
+{
+    const struct spec_relief *relief = &probe->spec->relief;
+    const int64_t last_ns = relief->until_ns - probe->spec->metastability.hold_ns;
+    return relief->until_ns > relief->from_ns &&
+           sum_of(probe, last_ns, relief->until_ns).unwanted > 0;
+}
+
 /* A system that still worked for clients that had gone, or that was well for a moment and fell
  * back, may need more relief. */
 enum arm_outcome arm_series_weigh_relief(const struct recovery_arm *probe, enum arm_outcome outcome)
 {
     const struct spec_relief *relief = &probe->spec->relief;
-    const int64_t last_ns = relief->until_ns - probe->spec->metastability.hold_ns;
-    if (relief->until_ns > relief->from_ns &&
-        sum_of(probe, last_ns, relief->until_ns).unwanted > 0) {
+    if (arm_series_has_backlog(probe)) {
         return ARM_DRAINING;
     }
     for (uint32_t i = 0; i < probe->run->windows.count; i++) {

@@ -23,6 +23,10 @@ bool arm_series_is_stuck(const struct recovery_arm *arm, const struct recovery_a
 /* The start of the first period that meets `recovered`, `timeouts` and `for`; -1: there is none. */
 int64_t arm_series_healthy_ns(const struct recovery_arm *arm, const struct recovery_arm *control,
                               struct fault_gap time);
+/* True if the arm ends without goodput, and its clients keep retrying after timeouts. */
+bool arm_series_is_storm(const struct recovery_arm *arm);
+/* True if the system still worked for clients that had gone, at the end of the mitigation. */
+bool arm_series_has_backlog(const struct recovery_arm *probe);
 /* The outcome of a probe arm that has not recovered, if its mitigation may have been too weak. */
 enum arm_outcome arm_series_weigh_relief(const struct recovery_arm *probe,
                                          enum arm_outcome outcome);

@@ -15,7 +15,7 @@
  *    for 75 s after an outage began, and while a backlog drains. After a relapse, it must stay well
  *    for twice as long as it did before. A recovery test replaces that patience with its deadline.
  * 4. If it still has not recovered, or a replica or extra work has not (loop_rule.c), the
- *    mitigated branch runs. An inconclusive mitigation is repeated for 4 times as long.
+ *    mitigated branch runs. An inconclusive mitigation is made 4 times as long.
  * 5. A mitigation gets the credit (`metastable`) only if the branch as written has had 1.5 times as
  *    long to recover. Any other failure (`permanent`, `degraded`) must last for 5 minutes.
  *
@@ -298,32 +298,46 @@ static enum spec_probe mitigation_of(const struct deciding *deciding)
                                                              : SPEC_PROBE_NONE;
 }
 
+/* Its `until_ns` is 0 if the mitigation has reached that multiple of its written length. */
+static struct recovery_request lengthen(const struct recovery_arms *arms, int64_t factor_max)
+{
+    const struct run_spec *spec = arms->of[ARM_TRIGGER].spec;
+    const struct spec_metastability *own = &arms->of[ARM_PROBE].spec->metastability;
+    const int64_t length_ns = VERDICT_LONGER_FACTOR * own->probe_ns;
+    const bool is_allowed =
+        own->probe != SPEC_PROBE_RESTART && length_ns <= factor_max * spec->metastability.probe_ns;
+    return (struct recovery_request){ARM_PROBE, is_allowed ? spec->limit_ns + length_ns : 0,
+                                     own->probe};
+}
+
+struct recovery_request recovery_continue_relief(const struct recovery_arms *arms)
+{
+    return lengthen(arms, arm_series_has_backlog(&arms->of[ARM_PROBE])
+                              ? VERDICT_LONGER_FACTOR * VERDICT_LONGER_FACTOR
+                              : 0);
+}
+
 /* Step 4. Not every backlog produces late successes: programs abandon connections, and a cluster
  * may have no leader. A small harm has no such backlog. Returns false after a request. */
 static bool mitigate(struct deciding *deciding, enum spec_probe probe)
 {
-    const struct spec_metastability *test = deciding->test;
     const struct recovery_arm *own = &deciding->arms->of[ARM_PROBE];
-    int64_t length_ns = test->probe_ns;
-    if (own->run != nullptr && own->spec->metastability.probe == probe) {
-        if (!judge(deciding, ARM_PROBE)) {
-            return false;
-        }
-        const enum arm_outcome outcome = outcome_of(deciding, ARM_PROBE);
-        const bool may_hide_backlog = outcome_of(deciding, ARM_DOUBLED) == ARM_STUCK &&
-                                      (outcome == ARM_DEGRADED || outcome == ARM_STUCK);
-        const int64_t factor_max = test->is_implied && outcome != ARM_DRAINING
-                                       ? VERDICT_LONGER_FACTOR
-                                       : VERDICT_LONGER_FACTOR * VERDICT_LONGER_FACTOR;
-        length_ns = VERDICT_LONGER_FACTOR * own->spec->metastability.probe_ns;
-        if ((outcome != ARM_DRAINING && !may_hide_backlog) || probe == SPEC_PROBE_RESTART ||
-            length_ns > factor_max * test->probe_ns) {
-            return true;
-        }
+    struct recovery_request *request = &deciding->diagnosis.request;
+    if (own->run == nullptr || own->spec->metastability.probe != probe) {
+        *request = (struct recovery_request){
+            ARM_PROBE, deciding->spec->limit_ns + deciding->test->probe_ns, probe};
+        return false;
     }
-    deciding->diagnosis.request =
-        (struct recovery_request){ARM_PROBE, deciding->spec->limit_ns + length_ns, probe};
-    return false;
+    if (!judge(deciding, ARM_PROBE)) {
+        return false;
+    }
+    const enum arm_outcome outcome = outcome_of(deciding, ARM_PROBE);
+    const bool may_hide_backlog = outcome_of(deciding, ARM_DOUBLED) == ARM_STUCK &&
+                                  (outcome == ARM_DEGRADED || outcome == ARM_STUCK);
+    *request = lengthen(deciding->arms, deciding->test->is_implied && outcome != ARM_DRAINING
+                                            ? VERDICT_LONGER_FACTOR
+                                            : VERDICT_LONGER_FACTOR * VERDICT_LONGER_FACTOR);
+    return (outcome != ARM_DRAINING && !may_hide_backlog) || request->until_ns == 0;
 }
 
 /* Step 5. Total goodput shows when an overload has ended. Any smaller harm has ended by the middle
@@ -376,6 +390,37 @@ static bool compare_fairly(struct deciding *deciding)
     return true;
 }
 
+/* A storm or a missed deadline will need step 4, which tells how long the other branches must be.
+ * It comes first, so that each of them runs once. That changes only the order of the requests. */
+static bool foresee(struct deciding *deciding)
+{
+    struct recovery_arms arms = *deciding->arms;
+    const struct recovery_arm *written = &arms.of[ARM_TRIGGER];
+    const bool has_missed_deadline =
+        outcome_of(deciding, ARM_TRIGGER) == ARM_STUCK &&
+        deciding->diagnosis.arms[ARM_TRIGGER].looked_ns >= deciding->test->within_ns;
+    if (arms.of[ARM_DOUBLED].run != nullptr || arm_series_is_draining(written) ||
+        !(has_missed_deadline || arm_series_is_storm(written))) {
+        return true;
+    }
+    struct deciding guess = *deciding;
+    const int64_t since_ns = fault_span_of_trigger(written->spec, written->run).end_ns;
+    arms.of[ARM_DOUBLED] = *written;
+    guess.arms = &arms;
+    guess.diagnosis.arms[ARM_DOUBLED] =
+        (struct result_arm){ARM_DOUBLED, ARM_STUCK, .since_ns = since_ns};
+    const int64_t least_ns = since_ns + VERDICT_WITHIN_NS + VERDICT_STABLE_NS;
+    const enum spec_probe probe = mitigation_of(&guess);
+    if (probe == SPEC_PROBE_NONE) {
+        return true;
+    }
+    const bool has_all = mitigate(&guess, probe) &&
+                         (arms.of[ARM_CONTROL].run != nullptr ||
+                          !lacks(&guess, ARM_CONTROL, max_i64(least_ns, fair_end_ns(&guess))));
+    deciding->diagnosis.request = guess.diagnosis.request;
+    return has_all || guess.diagnosis.request.arm == ARM_DOUBLED;
+}
+
 /* Steps 3 to 5. Returns false after a request. */
 static bool follow(struct deciding *deciding)
 {
@@ -385,8 +430,8 @@ static bool follow(struct deciding *deciding)
     const int64_t least_ns = is_implied ? written->suspect_until_ns + VERDICT_STABLE_NS
                                         : deciding->diagnosis.arms[ARM_TRIGGER].since_ns +
                                               recovery_shortest_watch_ns(deciding->spec);
-    if (lacks(deciding, ARM_DOUBLED, least_ns) || !judge(deciding, ARM_DOUBLED) ||
-        lacks(deciding, ARM_DOUBLED, patience_ns(deciding))) {
+    if (!foresee(deciding) || lacks(deciding, ARM_DOUBLED, least_ns) ||
+        !judge(deciding, ARM_DOUBLED) || lacks(deciding, ARM_DOUBLED, patience_ns(deciding))) {
         return false;
     }
     const enum spec_probe probe = mitigation_of(deciding);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Each arm is a run with a derived spec, so it has a digest and can be replayed by itself. The
- * branch as written pauses before its end, and goes on if the decision wants more of it. An arm
+ * branch as written pauses before its end, and goes on if the decision wants more of it. So does a
+ * mitigation. An arm
  * that has ended is repeated for a longer request, from a fork if its runner has one. */
 #include "sim/worker/run/branches.h"
 
@@ -69,6 +70,12 @@ static const struct run_spec *derive(struct branches *branches, struct recovery_
     return derived;
 }
 
+/* The `until_ns` of the arm's request. */
+static int64_t pause_ns_of(enum run_arm arm, const struct run_spec *spec)
+{
+    return arm == ARM_PROBE ? spec->relief.until_ns : spec->limit_ns;
+}
+
 static void hold(struct branches *branches, enum run_arm arm, const struct run_spec *spec,
                  const struct run_result *run)
 {
@@ -78,8 +85,10 @@ static void hold(struct branches *branches, enum run_arm arm, const struct run_s
     if (run->flows.count > 0) {
         flows_decode(flows, run->flows.items);
     }
-    if (arm == ARM_DOUBLED && flows->until_ns > spec->limit_ns) { /* it has been continued */
-        spec = derive(branches, (struct recovery_request){arm, flows->until_ns, SPEC_PROBE_NONE});
+    if (arm >= ARM_DOUBLED && flows->until_ns > spec->limit_ns) { /* it has been continued */
+        spec = derive(branches, (struct recovery_request){
+                                    arm, pause_ns_of(arm, spec) + flows->until_ns - spec->limit_ns,
+                                    spec->metastability.probe});
     }
     branches->arms.of[arm] =
         (struct recovery_arm){spec, run, flows, .is_limited = own_limits_explain(spec, run)};
@@ -198,10 +207,11 @@ bool branches_may_follow(const struct runner *runner)
 bool branches_continue(struct branches *branches, struct runner *runner, struct run_spec *spec)
 {
     struct world *world = runner->world;
-    if (branches->arm != ARM_DOUBLED) {
+    const enum run_arm arm = branches->arm;
+    if (arm < ARM_DOUBLED || spec->metastability.watch_ns >= pause_ns_of(arm, spec)) {
         return false;
     }
-    world_run(world, spec->limit_ns - 1, UINT64_MAX);
+    world_run(world, pause_ns_of(arm, spec) - 1, UINT64_MAX);
     if (world->cpu_clock_ns != nullptr) {
         world->cpu_spent_ns = world->cpu_clock_ns() - world->cpu_started_ns;
     }
@@ -214,10 +224,13 @@ bool branches_continue(struct branches *branches, struct runner *runner, struct 
     const struct flows flows = reference_run_flows(world, spec->limit_ns, up_since_ns);
     result_init(&so_far);
     judge_peek(runner->judge, &so_far);
-    arms.of[ARM_DOUBLED] = (struct recovery_arm){spec, &so_far, .flows = &flows};
-    const struct diagnosis diagnosis = recovery_diagnose(&arms);
+    arms.of[arm] = (struct recovery_arm){spec, &so_far, .flows = &flows};
+    const struct diagnosis diagnosis =
+        arm == ARM_PROBE ? (struct diagnosis){.request = recovery_continue_relief(&arms)}
+                         : recovery_diagnose(&arms);
     result_release(&so_far);
-    const bool goes_on = !diagnosis.is_decided && diagnosis.request.arm == ARM_DOUBLED &&
+    const bool goes_on = !diagnosis.is_decided && diagnosis.request.arm == arm &&
+                         diagnosis.request.until_ns > 0 &&
                          arm_spec_continue(spec, derive(branches, diagnosis.request));
     world->limit_ns = spec->limit_ns;
     return goes_on;

@@ -51,8 +51,8 @@ void branches_keep(const struct runner *runner, struct run_result *result);
 /* Runs the requested arms. `result` is that of the run as written, and collects their work. */
 struct diagnosis branches_decide(struct branches *branches, const struct run_spec *test,
                                  struct run_result *result);
-/* Advances the arm in progress to its last instant. If the decision wants it longer, and that is
- * possible, changes `spec` and returns true. */
+/* Advances the arm in progress to its last instant, or that of its mitigation. If the decision
+ * wants it longer, and that is possible, changes `spec` and returns true. */
 bool branches_continue(struct branches *branches, struct runner *runner, struct run_spec *spec);
 /* True if the paused world can go on with another time limit, and other checks. */
 bool branches_can_part(struct world *world);
