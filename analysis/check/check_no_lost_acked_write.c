@@ -233,11 +233,15 @@ static void report(struct check *check, const struct sq_operation *operation,
         (void)snprintf(value, sizeof(value), "%s%" PRIu64,
                        verdict.is_stale ? "the older value " : "", mine->value);
     }
-    check_violate(check, &place,
-                  "key %" PRIu64 ": %s was acknowledged at %s, but read #%" PRIu64
-                  ", invoked at %s, returned %s%s",
-                  operation->key, name_update(update, verdict.update, name), acknowledged,
-                  operation->id, invoked, value, remark);
+    check_violate(
+        check, &place,
+        "key %" PRIu64 ": %s was acknowledged at %s, but read #%" PRIu64
+        ", invoked at %s, returned %s%s%s",
+        operation->key, name_update(update, verdict.update, name), acknowledged, operation->id,
+        invoked, value, remark,
+        spec->counts_writes
+            ? ". If the store may lose writes, give its group 'faultModel: {mayLoseWrites: true}'"
+            : "");
 }
 
 static void on_complete(struct check *check, const struct sq_operation *operation)

@@ -56,10 +56,16 @@ static bool is_steady(const struct spec_fault *fault)
            fault_traits[fault->action].course == FAULT_COURSE_STEADY;
 }
 
-/* Virtual time stops at the last event, so a fault may end before the time limit. */
+/* Virtual time stops at the last event, which may precede the time limit. The final reads follow
+ * that limit, at which squall itself ends the faults. */
+static int64_t healed_ns_of(const struct calm *calm)
+{
+    return min_i64(calm->result->sim_ns, calm->spec->limit_ns);
+}
+
 static int64_t end_of(const struct calm *calm, const struct result_fault *injection)
 {
-    return injection->end_ns < calm->result->sim_ns ? injection->end_ns : INT64_MAX;
+    return injection->end_ns < healed_ns_of(calm) ? injection->end_ns : INT64_MAX;
 }
 
 static bool is_blocking(const struct calm *calm, const struct result_fault *injection,
@@ -115,7 +121,7 @@ struct fault_span calm_excuses(const struct calm *calm, enum fault_span_endless 
     const struct fault_span_options options = {.spec = calm->spec,
                                                .selection = FAULT_SPAN_EXCUSES,
                                                .endless = endless,
-                                               .healed_ns = calm->result->sim_ns,
+                                               .healed_ns = healed_ns_of(calm),
                                                .reach = &calm->reach,
                                                .timeout_ns = calm->timeout_ns};
     return fault_span_of(&options, &calm->result->faults, calm->result->fault_total);

@@ -478,12 +478,14 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     judge->run.end =
         is_complete && !end->has_lost_program ? judge->measures.run.metrics.end_ns : -1;
     const struct sq_look last_look = {end->sim_ns, end->events, end->disks};
-    judge->run.has_lost_writes = end->has_lost_writes;
     judge->evidence.final_error = end->final_error;
     judge->run.last_look = has_limit(end) || end->disks == NULL ? NULL : &last_look;
     judge->run.again = has_limit(end) ? NULL : end->again;
     for (uint32_t i = 0; i < judge->active_count; i++) {
         struct check *check = judge->active[i];
+        /* The counted writes come last, and add nothing to a failure of the scenario's own checks.
+         */
+        judge->run.has_lost_writes = end->has_lost_writes && judge_first_violation(judge) == NULL;
         if (check->ops->finish != NULL) {
             check->ops->finish(check);
         }

@@ -75,6 +75,7 @@ struct audit {
     bool is_reading;   /* the loads are at rest, or were waited for long enough */
     bool is_unsettled; /* replicas may still become the same */
     bool is_waiting;   /* for that, to begin with reading */
+    bool is_given_up;  /* its reads count no more */
     sched_handle patience;
     int64_t end_ns;
     int64_t progress_ns; /* of the last read that brought the end nearer */
@@ -254,6 +255,9 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
         audit->progress_ns = world_now(world);
     }
     load->running--;
+    if (audit->is_given_up) {
+        return;
+    }
     /* A take with an unknown outcome is not retried for every target (stub.c). */
     if ((has_taken || (is_take && operation->outcome == SQ_OUTCOME_INFO)) && audit->takes_max > 0) {
         audit->takes_max--;
@@ -554,7 +558,7 @@ bool audit_advance(struct audit *audit)
 
 uint64_t audit_missing_count(const struct audit *audit)
 {
-    return audit != NULL ? audit->missing.count : 0;
+    return audit != NULL ? missing_writes_count(&audit->missing) : 0;
 }
 
 int64_t audit_end_ns(const struct audit *audit)
@@ -568,9 +572,15 @@ bool audit_extend(struct audit *audit, bool is_recovering)
         const struct session *session = load_workload(audit->world->loads[i])->session;
         audit->progress_ns = max_i64(audit->progress_ns, session_busy_ns(session));
     }
-    const bool is_progressing = is_recovering ||
-                                audit->progress_ns > audit->end_ns - PROGRESS_NS ||
-                                restart_lost_nodes(audit, true);
+    const bool is_asked = audit_is_asked(audit->world->spec);
+    const bool is_progressing = is_recovering || audit->progress_ns > audit->end_ns - PROGRESS_NS ||
+                                (is_asked && restart_lost_nodes(audit, true));
+    /* Nobody has asked for a node that was to stay down, and its return could itself lose writes.
+     */
+    if (!is_progressing && !is_asked) {
+        audit->is_given_up = true;
+        (void)restart_lost_nodes(audit, false);
+    }
     audit->end_ns += is_progressing ? AUDIT_NS : 0;
     return is_progressing;
 }

@@ -30,18 +30,22 @@ void missing_writes_init(struct missing_writes *missing, const struct run_spec *
     map_init(&missing->latest);
     map_init(&missing->ends);
     for (uint32_t i = 0; i < history->operations.count; i++) {
-        const struct sq_operation *write = vec_at(&history->operations, i);
-        if (write->kind != SQ_KV_UPDATE || write->outcome == SQ_OUTCOME_FAIL) {
+        const struct sq_operation *operation = vec_at(&history->operations, i);
+        if (operation->kind == SQ_KV_READ && operation->outcome == SQ_OUTCOME_OK) {
+            missing->has_found |= operation->result != 0;
+            missing->has_missed |= map_find(&missing->latest, name_of(spec, operation)) != nullptr;
+        }
+        if (operation->kind != SQ_KV_UPDATE || operation->outcome == SQ_OUTCOME_FAIL) {
             continue;
         }
-        const uint64_t key = name_of(spec, write);
-        const uint64_t value = hash_mix(key, write->argument);
-        const bool is_acknowledged = write->outcome == SQ_OUTCOME_OK;
+        const uint64_t key = name_of(spec, operation);
+        const uint64_t value = hash_mix(key, operation->argument);
+        const bool is_acknowledged = operation->outcome == SQ_OUTCOME_OK;
         map_put(&missing->ends, value,
                 max_u64(find_or(&missing->ends, value, 0),
-                        is_acknowledged ? write->complete_order : UINT64_MAX));
+                        is_acknowledged ? operation->complete_order : UINT64_MAX));
         if (is_acknowledged) {
-            map_put(&missing->latest, key, write->invoke_order + 1);
+            map_put(&missing->latest, key, operation->invoke_order + 1);
         }
     }
 }
@@ -58,6 +62,7 @@ bool missing_writes_await(struct missing_writes *missing, const struct sq_operat
     const uint64_t key = name_of(missing->spec, read);
     const uint64_t written =
         find_or(&missing->ends, hash_mix(key, read->result), read->result == 0 ? 0 : UINT64_MAX);
+    missing->has_found |= read->result != 0;
     const bool is_missing = written < find_or(&missing->latest, key, 0);
     if (is_missing ? missing->due_ns == 0 : is_repeated) {
         missing->due_ns = (int64_t)read->completed + VERDICT_WITHIN_NS;
@@ -65,4 +70,9 @@ bool missing_writes_await(struct missing_writes *missing, const struct sq_operat
     const bool has_settled = (int64_t)read->completed >= missing->due_ns;
     missing->count += is_missing && has_settled;
     return is_missing && !has_settled;
+}
+
+uint64_t missing_writes_count(const struct missing_writes *missing)
+{
+    return missing->has_found || !missing->has_missed ? missing->count : 0;
 }

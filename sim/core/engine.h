@@ -6,6 +6,6 @@
 #ifndef SQUALL_SIM_ENGINE_H
 #define SQUALL_SIM_ENGINE_H
 
-#define ENGINE_NUMBER 37
+#define ENGINE_NUMBER 38
 
 #endif

@@ -167,7 +167,8 @@ static bool answer(int connection, long rounds)
                 require(write(upstream, "*", 1));
                 require(read(upstream, response, sizeof(response)));
             }
-            end = stpcpy(end, "+OK\r\n");
+            static const char get[] = "*2\r\n$3\r\nGET";
+            end = stpcpy(end, strncmp(&input[i], get, strlen(get)) == 0 ? "$-1\r\n" : "+OK\r\n");
             count++;
         }
     }

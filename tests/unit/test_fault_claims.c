@@ -72,7 +72,8 @@ static void check_claim(const struct expected *expected, bool has_effect)
     char yaml[1024];
     snprintf(yaml, sizeof(yaml),
              "squall: 2\nname: claims\ntime: {warmup: 0s, limit: 3s}\nseeds: 1..1\n"
-             "system: {model: %s}\nload: {web: {rate: 100/s}}\nfaults:\n- {name: it, %s}\n"
+             "system: {faultModel: {mayLoseWrites: true}, model: %s}\n"
+             "load: {web: {rate: 100/s}}\nfaults:\n- {name: it, %s}\n"
              "network: {default: {transport: datagram}}\n"
              "accept: [untested-load]\n", /* a cache without a store serves nothing */
              expected->system, expected->fault);

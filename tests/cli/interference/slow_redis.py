@@ -4,7 +4,7 @@ import socket
 import sys
 import time
 
-REPLIES = {b"SET": b"+OK\r\n", b"ROLE": b"*1\r\n$6\r\nmaster\r\n"}
+REPLIES = {b"SET": b"+OK\r\n", b"GET": b"$-1\r\n", b"ROLE": b"*1\r\n$6\r\nmaster\r\n"}
 if sys.argv[1:]:
     REPLIES[b"EVAL"] = f"-{sys.argv[1]}\r\n".encode()
 

@@ -76,5 +76,8 @@ expect_outcome 1 "$lost" -- run "$with.KEEPS=no"
 expect_outcome 0 "$kept" -- run "$with.LAG=40"
 expect_outcome 1 "$lost" -- run "$with.LAG=40" "$with.KEEPS=no"
 expect_outcome 0 '.cells[0].writes | .missed > 0 and .lost == 0' -- run "$with.SIZE=10"
+# The run with the host's memory figures evicts too.
+redis='{protocol: redis, port: 6379, command: [redis-server, --protected-mode, "no", --appendonly, "yes", --maxmemory, 2mb, --maxmemory-policy, allkeys-lru]}'
+expect_outcome 0 '.cells[0].writes.missed > 0' -- run --set "system.options=$redis" --set 'load={users: {rate: 50/s, workload: {valueSize: 16KiB}}}'
 
 finish

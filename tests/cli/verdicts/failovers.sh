@@ -17,7 +17,7 @@ failovers()
 
 # ---------------------------------------------------------------------------------------------- nothing promotes the replica
 cp "$root/tests/replicas/redis/base.yml" s.yaml
-mix=(--set faultMix=true --set 'checks=[always: stays-writable]' --set 'system.faultModel.tolerates=[kill, pause]')
+mix=(--set faultMix=true --set 'checks=[always: stays-writable]' --set 'system.faultModel.tolerates=[kill, pause]' --set system.faultModel.mayLoseWrites=true)
 promised=--set=system.faultModel.failover=true
 expect_outcome 0 "$untested" -- run "${mix[@]}" --seed 3
 advice_works untested-failover run "${mix[@]}" --seed 3 "$promised"
@@ -81,7 +81,7 @@ expect_outcome 0 -- squall run redis-cluster --allow-processes --recheck 0% --se
 # The replica has not heard of its primary's new epoch, and so gets no votes. Redis 7.0 has that bug.
 cp "$root/tests/replicas/redis-cluster/base.yml" s.yaml
 hasty=(--seed '2,10' --set 'faults=[]' --set 'checks=[]' --set 'system.options.commands={bump: redis-cli cluster bumpepoch}'
-    --set 'system.faultModel={timeout: 1s, tolerates: [kill, partition], actions: [{signal: bump, every: 10000}]}')
+    --set 'system.faultModel={timeout: 1s, tolerates: [kill, partition], mayLoseWrites: true, actions: [{signal: bump, every: 10000}]}')
 calm='failovers, kill-new-leader, partition-new-leader, partition-responses, partition-one-way'
 if redis-server --version | grep -q 'v=7\.0\.'; then
     expect_outcome 1 "$(fails no-leader)" -- run "${hasty[@]}" --set "faultMix={skip: [$calm]}"

@@ -43,7 +43,7 @@ expect_outcome 1 '.cells[0].writes | .overwritten == 0 and (.lost | between(99; 
 snapshot exact answer
 expect_outcome 0 "$adds_up" '.cells[0].writes | .lost == 0 and .kept == 20' '.answer.failure == null' -- \
     squall run off.yaml --out full --set system.options.synchronous=full --set load.writes.workload.requestDistribution=uniform
-expect_outcome 0 '.cells[0].writes == null' "$topics"' | index("writes") != null' -- squall run off.yaml --out unchecked --set checks=null
+expect_outcome 0 '.cells[0].writes == null' "$topics"' | index("writes") != null' -- squall run off.yaml --out unchecked --set checks=null --set faults=null
 
 # A group in which a known bug has stopped a node is not called running.
 if has_programs; then

@@ -42,7 +42,7 @@ asked 2 'SELECT key FORM kv WHERE 1' @invalid-sql 'near "kv": syntax error'
 asked 2 'SELECT 1; SELECT 2' @invalid-sql
 snapshot two-statements grep -m 1 error
 asked 3 'SELECT * FROM kvs' ': kvs; .*: kv, '
-expect 3 '\? always +sql ' 'n1 .* SQLite ' -- squall run echo.yaml --out asked-echo \
+expect 3 '\? always +sql ' 'n1 .* SQLite ' -- squall run echo.yaml --out asked-echo --set system.faultModel.mayLoseWrites=true \
     --set 'checks=[{always: {sql: SELECT 1}}]'
 expect 2 'error: near "kv": syntax error' -- squall check sql.yaml \
     --set 'checks=[{always: {sql: SELECT key FORM kv}}]'
@@ -53,7 +53,7 @@ checked()
 {
     expect "$1" "${@:3}" -- squall run sql.yaml --set "checks=[{always: {plugin: $2}}]" --out checked
 }
-checked 0 './late.so, options: 250' '✓ always +late .*\(1[0-9]+ '
+checked 0 './late.so, options: 250' '✓ always +late .*\([12][0-9]+ '
 checked 0 './late.so, options: 250'
 simulated 0 checked
 checked 1 './late.so, options: 1' 'late: the response for key [0-9]+ took [0-9]+ ms'

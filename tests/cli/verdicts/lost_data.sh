@@ -54,7 +54,8 @@ done
 expect 0 -- squall run small.yaml --allow-processes --out fixed $with.REWRITE_MS=0
 rm -rf small small.yaml
 typed "${lossy/ replay / shrink } --check metastable-candidate -q -o small.yaml" >/dev/null
-expect_outcome 99 '[check("no-lost-acked-write")] == []' -- squall run small.yaml --allow-processes --out small
+expect_outcome 99 '[check("no-lost-acked-write")] == []' -- squall run small.yaml --allow-processes --out small \
+    --set system.groups.main.faultModel.mayLoseWrites=true
 # A new threshold does not reuse the few stored episodes. Even 60 cannot establish 1%, so the claim states their reach.
 expect_outcome 0 "$loss | .chance == 0 and .chance_high > 0.9" -- run --out sound
 expect_outcome 0 "$loss | .chance == 0 and (.chance_high | between(0.2; 0.22))" 'claims("threshold").observed | contains("21%")' -- \

@@ -64,7 +64,8 @@ expect_outcome 0 "$(row api 'is({role: "redundant", kill: "failover"})')" \
 db=(--set outages.kill=db --set 'outages.partition=[]' --set outages.powerLoss=db --set outages.freshPowerLoss=false)
 expect_outcome 1 "$(row db 'is({data: "lost", lost_in: "power-loss", partition: "not-tested"})')" \
     -- shop "${db[@]}" --set system.groups.db.options.synchronous=off
-expect_outcome 0 "$(row db '.data == "not-tested"')" -- shop "${db[@]}" --set 'checks=[]'
+expect_outcome 0 "$(row db '.data == "kept"')" -- shop "${db[@]}" --set 'checks=[]'
+expect_outcome 1 "$(row db '.data == "lost"')" -- shop "${db[@]}" --set 'checks=[]' --set system.groups.db.options.synchronous=off
 
 # Another axis of the sweep repeats the services.
 echo 'sweep: {system.groups.api.nodes: [1, 2]}' >>shop.yaml

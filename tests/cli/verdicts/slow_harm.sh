@@ -56,7 +56,8 @@ scenario threads.yaml <<'END'
 time: {warmup: 0s, limit: 50s}
 system:
   groups:
-    - {name: db, model: process, nodes: 1, options: {command: [redis-server, --protected-mode, 'no', --hz, '1'], ready: {port: 6379}}}
+    - {name: db, model: process, nodes: 1, options: {command: [redis-server, --protected-mode, 'no', --hz, '1'], ready: {port: 6379}},
+       faultModel: {mayLoseWrites: true}}
     - name: worker
       model: process
       nodes: 1

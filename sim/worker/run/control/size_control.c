@@ -31,12 +31,13 @@ static int64_t error_kib_of(struct node *node)
 
 /* A violation in the clients' history is a bug whatever the programs have read. Another timing may
  * hide it, so its absence from the control says nothing. Nor can a control make the run without
- * faults that a finding about a replica may need. */
-static bool has_failed_node(const struct run_result *result)
+ * faults that a finding about a replica or a counted write may need. */
+static bool has_failed_node(const struct run_spec *spec, const struct run_result *result)
 {
     const struct result_violation *failure = result_first_violation(result);
     return failure != NULL && failure->node != SQ_NODE_NONE &&
-           !check_has(failure->check, CHECK_OF_REPLICAS);
+           !check_has(failure->check, CHECK_OF_REPLICAS) &&
+           !(spec->counts_writes && strcmp(failure->check, SPEC_LOST_WRITES_CHECK) == 0);
 }
 
 /* True for the errors with which a program may shed load. An overload causes timeouts instead, and
@@ -101,7 +102,7 @@ static struct node *find_suspect(struct world *world, const struct run_result *r
     if (error_kib_of(worst) > 0 && has_rejections(result)) {
         return worst;
     }
-    const bool is_flawed = has_failed_node(result) ||
+    const bool is_flawed = has_failed_node(world->spec, result) ||
                            result->offered - result->ok > result->offered / VERDICT_MILD_ONE_IN;
     return error_kib_of(worst) >= VERDICT_SIZE_ERROR_KIB &&
                    (is_flawed || result->seed == CONTROL_SEED)
@@ -174,7 +175,7 @@ static bool differs(const struct run_spec *spec, const struct run_result *own,
     /* The control can make no further runs, so its recovery may stay undecided. */
     const bool has_verdict = control->verdict == VERDICT_PASS || control->verdict == VERDICT_FAIL ||
                              (control->offered > 0 && !control->is_cut);
-    if (!has_verdict || has_failed_node(own) != has_failed_node(control)) {
+    if (!has_verdict || has_failed_node(spec, own) != has_failed_node(spec, control)) {
         return true;
     }
     return has_faults_by_timing(spec) ? differs_beyond_faults(own, control)
