@@ -10,7 +10,7 @@ time: {warmup: 60s, limit: 122s, cpuLimit: 120s, window: 1s}
 system:
   model: raft
   nodes: 5
-  options: {logStore: bolt, agedNodes: 2, agedPages: 100000, appendBytes: 16KiB, electionTimeout: 2s, heartbeatTimeout: 200ms}
+  options: {logStore: bolt, agedNodes: 2, agedPages: 100000, appendBytes: 16KiB, electionTimeout: 2s, heartbeatTimeout: 200ms, groupCommit: false}
   host: {cores: 2, cpu: {perMessage: 5us, perOperation: 10us}}
 network:
   default: {latency: 250us, order: fifo}

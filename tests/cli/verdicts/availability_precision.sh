@@ -20,7 +20,7 @@ seeds: 1..400
 sweep: {availability.crews: [1, 2]}
 EOF
 scenario pairs.yaml <<'END'
-system: {model: raft, nodes: 3}
+system: {model: raft, nodes: 3, options: {groupCommit: false}}
 time: {warmup: 1s, limit: 6s}
 load: {steady: {rate: 50/s, arrivals: poisson}}
 network: {default: {transport: datagram}}

@@ -58,7 +58,7 @@ cat >raft.yaml <<'END'
 squall: 2
 name: raft
 time: {limit: 40s}
-system: {model: raft-sqlite, nodes: 3, host: {cores: 1, cpu: {perOperation: 20ms}}}
+system: {model: raft-sqlite, nodes: 3, options: {groupCommit: false}, host: {cores: 1, cpu: {perOperation: 20ms}}}
 load: {users: {rate: 26/s}}
 client: {timeout: 1s, deadline: none, retry: {maxAttempts: 6}}
 faults: [{name: spike, kind: LoadChaos, factor: 400%, at: 10s, duration: 5s}]
