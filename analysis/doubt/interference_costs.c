@@ -2,20 +2,18 @@
  *
  * The doubt `no-cpu-cost`. If a written CPU cost or slowdown had no effect in any passing run
  * (sim/worker/idle_costs.h), the system had more capacity than the scenario states. That puts a
- * pass of recovery, latency or goodput in doubt, and is only a warning for safety checks. Programs
- * for which the scenario writes no cost at all get that warning too.
+ * pass of recovery, latency or goodput in doubt, and is only a warning for safety checks.
  *
  * Example: a plugin ignores `perOperation: 20ms`, and so recovers from a load spike immediately.
  * The verdict is UNKNOWN. With a kill and `no-lost-acked-write` instead, the scenario passes. */
 #include "analysis/doubt/interference.h"
 
 #include "analysis/doubt/timing_claims.h"
+#include "sim/base/units.h"
 #include "sim/spec/cluster.h"
-#include "sim/spec/computation.h"
 #include "sim/spec/cpu_cost.h"
 #include "sim/spec/program.h"
 #include "sim/spec/threshold.h"
-#include "sim/spec/verdict.h"
 
 #include <string.h>
 
@@ -163,11 +161,9 @@ static bool is_for_other_cell(struct judging *judging, uint32_t cell, const stru
     return false;
 }
 
-/* A passing run without the note has shown an effect, unless it lacked the fault. False: there is
- * no claim. */
-static bool claim_idle_costs(struct judging *judging, uint32_t cell)
+/* A passing run without the note has shown an effect, unless it lacked the fault. */
+void judge_cpu_costs(struct judging *judging, uint32_t cell)
 {
-    bool has_claim = false;
     struct query_rows row = query_select(
         judging->query, cell,
         "SELECT r.cell_id, t.subject, t.node, t.text, min(r.seed) FROM run r CROSS JOIN note t "
@@ -179,7 +175,6 @@ static bool claim_idle_costs(struct judging *judging, uint32_t cell)
     while (query_next(&row)) {
         const struct idle idle = idle_of(judging, &row);
         if (!is_for_other_cell(judging, cell, &idle)) {
-            has_claim = true;
             report(judging, cell,
                    (struct interference){.subject = idle.subject,
                                          .text = row.values[3].text,
@@ -188,79 +183,5 @@ static bool claim_idle_costs(struct judging *judging, uint32_t cell)
                                          .remedy =
                                              remedy_of(judging->asked->cells[cell].spec, &idle)});
         }
-    }
-    return has_claim;
-}
-
-/* ---------------------------------------------------------------------- programs without a cost */
-
-static bool depends_on_cpu(const struct run_spec *spec)
-{
-    bool depends = spec->metastability.is_asked;
-    for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        const enum threshold_metric metric = spec->thresholds[i].limit.metric;
-        depends = depends || metric == THRESHOLD_LATENCY || metric == THRESHOLD_GOODPUT;
-    }
-    return depends;
-}
-
-/* A run that did not recover shows that something else limits the system, such as a link. */
-static bool has_bottleneck(const struct outcome *outcome)
-{
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        const struct outcome_arms *arms = &outcome->cells[i].arms;
-        if (arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] + arms->verdicts[OUTCOME_DEGRADED] > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* True if every run with a verdict has measured its programs' real CPU time. The rule for ignored
- * CPU time (interference_cpu.c) then decides. The results of early releases lack that figure. */
-static bool knows_cpu_use(struct judging *judging, uint32_t cell)
-{
-    bool is_known = false;
-    struct query_rows row = query_select(
-        judging->query, cell,
-        "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND r.verdict IN ('pass', 'fail') AND "
-        "NOT EXISTS (SELECT 1 FROM computation c WHERE c.run_id=r.run_id AND c.figure='%s')",
-        computation_figure_name(COMPUTATION_PEAK));
-    while (query_next(&row)) {
-        is_known = row.values[0].integer == 0;
-    }
-    return is_known;
-}
-
-static void find_free_programs(struct judging *judging, uint32_t cell)
-{
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
-    uint32_t programs = 0;
-    bool has_costs = spec_charges_cpu(spec);
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        if (spec_runs_programs(&spec->groups[i])) {
-            programs++;
-            has_costs =
-                has_costs || spec->groups[i].host.per_message_ns >= VERDICT_COSTLY_MESSAGE_NS;
-        }
-    }
-    const struct outcome_cell *counts = &judging->outcome->cells[cell];
-    if (programs == 0 || has_costs || !depends_on_cpu(spec) ||
-        counts->pass + counts->arms.verdicts[OUTCOME_STABLE] == 0) {
-        return;
-    }
-    const bool is_harmless = programs < spec->group_count || has_bottleneck(judging->outcome) ||
-                             knows_cpu_use(judging, cell);
-    report(
-        judging, cell,
-        (struct interference){
-            .text = "no program has a CPU cost, and no load can overload a CPU that costs nothing",
-            .doubted = is_harmless ? NULL : interference_doubted_recovery_test(judging, cell)});
-}
-
-void judge_cpu_costs(struct judging *judging, uint32_t cell)
-{
-    if (!claim_idle_costs(judging, cell)) {
-        find_free_programs(judging, cell);
     }
 }

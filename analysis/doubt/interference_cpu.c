@@ -14,6 +14,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/part.h"
+#include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
 
 #include <inttypes.h>
@@ -510,6 +511,29 @@ static void judge_delays(struct judging *judging, enum interference_kind kind)
     }
 }
 
+static const char *describe_derived_costs(const struct run_spec *spec, struct arena *arena)
+{
+    struct text text;
+    text_init(&text);
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_program *program = spec_program_of(at.part);
+        char time[UNITS_BYTES];
+        if (program->has_derived_costs) {
+            text_printf(&text, "%s %s per request",
+                        text.length > 0 ? "" : "costs derived from the programs' CPU time:",
+                        units_format_duration(program->cost_ns[COST_REQUEST], time, sizeof(time)));
+            if (program->cost_ns[COST_START] > 0) {
+                text_printf(
+                    &text, " and %s per start",
+                    units_format_duration(program->cost_ns[COST_START], time, sizeof(time)));
+            }
+            text_printf(&text, " in '%s';", at.part->name);
+        }
+    }
+    text_add(&text, text.length > 0 ? " a further " : "");
+    return text_finish(&text, arena);
+}
+
 void judge_computation(struct judging *judging)
 {
     struct arena *arena = &judging->outcome->arena;
@@ -532,8 +556,10 @@ void judge_computation(struct judging *judging)
     judge_delays(judging, INTERFERENCE_IGNORED_LOCKS);
     judge_delays(judging, INTERFERENCE_EARLY_RESULT);
     if (runs > 0) {
-        judging_observation(judging, "cpu",
-                            arena_printf(arena, "%.2f s of CPU time per run took no virtual time",
-                                         cpu_ns / runs / NS_PER_S));
+        judging_observation(
+            judging, "cpu",
+            arena_printf(arena, "%s%.2f s of CPU time per run took no virtual time",
+                         describe_derived_costs(judging->asked->cells[0].spec, arena),
+                         cpu_ns / runs / NS_PER_S));
     }
 }

@@ -8,6 +8,7 @@
 #include "analysis/doubt/speed_question.h"
 #include "analysis/doubt/timing_claims.h"
 #include "analysis/figures/threshold_data.h"
+#include "sim/spec/derived_setting.h"
 #include "sim/spec/program.h"
 
 #include <math.h>
@@ -152,6 +153,15 @@ static struct doubt judge_estimate(struct judging *judging, uint32_t cell,
         .remedy = "compare the estimates with half and double system.cpuSpeed"};
 }
 
+static const char *remedy_of_derived_costs(struct judging *judging, const struct run_spec *spec)
+{
+    return arena_printf(&judging->outcome->arena,
+                        "the costs were derived on this host. To let them decide, add 'cpuCosts: "
+                        "./costs.yaml' to 'system', and commit the file that this command writes: "
+                        "squall calibrate %s --allow-processes --set '%s'",
+                        spec->file, derived_setting_of(spec, &judging->outcome->arena));
+}
+
 void judge_speed(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
@@ -190,6 +200,9 @@ void judge_speed(struct judging *judging, uint32_t cell)
     }
     if (first.text == NULL) {
         return;
+    }
+    if (first.remedy == NULL && spec_has_derived_costs(spec)) {
+        first.remedy = remedy_of_derived_costs(judging, spec);
     }
     judging_interference(judging, cell,
                          &(struct interference){.kind = INTERFERENCE_SPEED_DEPENDENT,

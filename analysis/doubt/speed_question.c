@@ -4,7 +4,9 @@
 #include "analysis/figures/crossing.h"
 #include "analysis/metastability/metastability.h"
 #include "sim/spec/check_kind.h"
+#include "sim/spec/fault_background.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/part.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
 
@@ -12,9 +14,14 @@
 #include <stdio.h>
 #include <string.h>
 
+bool speed_is_uncertain(const struct run_spec *spec)
+{
+    return spec_measures_cpu(spec) || spec_has_derived_costs(spec);
+}
+
 bool speed_is_confirmed(const struct run_spec *spec)
 {
-    return spec_measures_cpu(spec) &&
+    return speed_is_uncertain(spec) &&
            !spec_accepts(spec, interference_row_of(INTERFERENCE_SPEED_DEPENDENT)->word, "");
 }
 
@@ -30,6 +37,16 @@ static bool is_about_timing(const struct spec_threshold *threshold)
            !crossing_is_of_lost_writes(threshold);
 }
 
+static bool is_diagnosed(const struct run_spec *spec)
+{
+    return part_has_diagnosis(spec) && spec->outage == NULL && spec_has_temporary_trouble(spec);
+}
+
+bool speed_has_question(const struct run_spec *spec)
+{
+    return is_diagnosed(spec) || speed_next_question(&(struct speed_question){.spec = spec});
+}
+
 /* The order is: the recovery test, checks, thresholds. An availability estimate has no question. */
 bool speed_next_question(struct speed_question *at)
 {
@@ -39,7 +56,8 @@ bool speed_next_question(struct speed_question *at)
         at->check = index > 0 && index <= spec->check_count ? &spec->checks[index - 1] : NULL;
         at->threshold =
             index > spec->check_count ? &spec->thresholds[index - 1 - spec->check_count] : NULL;
-        if ((index == 0 && spec->metastability.is_asked) ||
+        if ((index == 0 && (spec->metastability.is_asked ||
+                            (spec_has_derived_costs(spec) && is_diagnosed(spec)))) ||
             (at->check != NULL && at->check->word == SPEC_EVENTUALLY) ||
             (at->threshold != NULL && is_about_timing(at->threshold))) {
             return true;
@@ -87,6 +105,15 @@ static double value_of_recovery_test(const struct run_result *result)
     return class_ == TALLY_STABLE ? 0 : 1;
 }
 
+/* Another failure leaves the recovery unjudged. */
+static double value_of_diagnosis(const struct run_result *result)
+{
+    const struct result_violation *failure = result_first_violation(result);
+    return result->verdict == VERDICT_PASS                               ? 0
+           : failure != NULL && check_has(failure->check, CHECK_OF_ARMS) ? 1
+                                                                         : (double)NAN;
+}
+
 double speed_value(const struct speed_question *question, const struct run_result *result)
 {
     if (question->threshold != NULL) {
@@ -94,8 +121,9 @@ double speed_value(const struct speed_question *question, const struct run_resul
         (void)crossing_is_in(question->threshold, result, &observed);
         return isinf(observed.value) ? SPEED_NEVER : observed.value;
     }
-    return question->check != NULL ? value_of_check(question->check, result)
-                                   : value_of_recovery_test(result);
+    return question->check != NULL                  ? value_of_check(question->check, result)
+           : question->spec->metastability.is_asked ? value_of_recovery_test(result)
+                                                    : value_of_diagnosis(result);
 }
 
 static double failed_share(const struct run_result *result)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The verdicts of a scenario that may depend on the speed of the CPU. With measured CPU time, some
- * runs are repeated at half or double speed, or with preemption
+ * The verdicts of a scenario that may depend on the speed of the CPU. With measured CPU time or
+ * derived costs, some runs are repeated at half or double speed, or with preemption
  * (sim/worker/run/control/speed_variants.h). A run stores one value per question and speed as a
  * metric, and judge_speed and judge_preemption compare them. The values do not depend on the limits
  * of thresholds, so those can be edited. */
@@ -28,7 +28,7 @@ enum point_figure { POINT_NONE, POINT_VERDICT, POINT_RECOVERY_TIME, POINT_GOODPU
 struct speed_question {
     const struct run_spec *spec;
     uint32_t next;
-    /* Both are NULL for the recovery test. */
+    /* Both are NULL for the recovery test, or for the diagnosis of a run without one. */
     const struct spec_threshold *threshold;
     const struct spec_check *check; /* an `eventually` */
 };
@@ -40,7 +40,12 @@ struct speed_question {
 /* The metric of a run whose threads have overlapped, so that preemption could change it. */
 #define SPEED_METRIC_OVERLAP "speed.0 overlap"
 
-/* True if the scenario measures CPU time, and does not accept verdicts that depend on its speed. */
+/* True if the programs' CPU time has been measured on the host, in each run or for derived costs.
+ */
+bool speed_is_uncertain(const struct run_spec *spec);
+/* True if the scenario would have a question with derived costs. */
+bool speed_has_question(const struct run_spec *spec);
+/* True if its speed is uncertain, and it does not accept verdicts that depend on that. */
 bool speed_is_confirmed(const struct run_spec *spec);
 /* The same for early results. The scenario may still accept those of single groups. */
 bool speed_may_preempt(const struct run_spec *spec);

@@ -67,8 +67,10 @@ void judge_timing(struct judging *judging)
         }
         judge_late_interrupts(judging, cell);
         judge_unknown_cpus(judging, cell);
-        if (spec_measures_cpu(spec)) {
+        if (speed_is_uncertain(spec)) {
             judge_speed(judging, cell);
+        }
+        if (spec_measures_cpu(spec)) {
             judge_preemption(judging, cell);
         }
     }
@@ -109,6 +111,10 @@ bool timing_claims_have_passed(const struct judging *judging, uint32_t cell,
     if (question->threshold != NULL) {
         return interference_passed_threshold(judging, cell, question->threshold) != NULL;
     }
+    if (question->check == NULL && !question->spec->metastability.is_asked) {
+        return judging->outcome->cells[cell].pass > 0 &&
+               !expects_violations(&judging->asked->cells[cell]);
+    }
     if (question->check == NULL) {
         return interference_doubted_recovery_test(judging, cell) != NULL;
     }
@@ -126,7 +132,8 @@ const char *timing_claims_name(const struct judging *judging, const struct speed
                             threshold->expression);
     }
     return question->check != NULL ? arena_printf(arena, "the check '%s'", question->check->name)
-                                   : "the recovery test";
+           : question->spec->metastability.is_asked ? "the recovery test"
+                                                    : "the test of recovery";
 }
 
 bool timing_claims_withdraw(struct judging *judging, uint32_t cell,

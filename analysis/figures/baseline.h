@@ -71,6 +71,25 @@ struct baseline_run *baseline_find(const struct baseline_cell *cell, uint64_t se
 
 struct outcome_downtime;
 
+/* The real CPU time of a group's program, over some configurations. */
+struct cpu_use {
+    const char *group;
+    double requests;       /* that it has read, in one run of each */
+    double work_ns;        /* for those */
+    double request_ns_max; /* the most that a request may be charged */
+    double start_ns;       /* of a restart; 0: it had none */
+    /* Of the worst configuration: */
+    double utilization;
+    double client_ns;  /* for each request of a load */
+    double latency_ns; /* the median of those requests */
+};
+
+struct cpu_uses {
+    struct cpu_use *items;
+    uint32_t count;
+    bool has_failure; /* one of the runs has failed */
+};
+
 struct baseline {
     const char *name; /* as the user calls it */
     struct baseline_runs runs;
@@ -78,6 +97,8 @@ struct baseline {
     const char **obstacles;
     bool *is_sequential;      /* per cell: it ran seeds until a stopping rule was met */
     struct host_speed *hosts; /* per cell */
+    const char *yaml;         /* its scenario */
+    struct cpu_uses uses;     /* of the programs that may get derived costs */
     const char *alone;     /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */
     bool has_other_engine; /* it has simulated some cell, so a change may be squall's own */
     bool is_chosen;        /* the user selected the seeds, so the baseline may have others */

@@ -11,6 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
+#include "sim/campaign/derived_costs.h"
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/stored.h"
@@ -144,6 +145,11 @@ static bool read(struct matching *matching, struct results *results, struct err 
     for (uint32_t i = 0; i < count && is_fine; i++) {
         is_fine = !spec_measures_cpu(&matching->plan->cells[i].spec) ||
                   host_speed_load(results, matching->ids[i], &baseline->hosts[i], err);
+    }
+    if (is_fine && !baseline->has_other_engine && derived_costs_apply(matching->plan)) {
+        baseline->yaml = arena_strdup(&matching->plan->arena, stored.asked.yaml);
+        is_fine =
+            derived_costs_measure(results, matching->plan, matching->ids, &baseline->uses, err);
     }
     is_fine = is_fine && baseline_runs_load(&baseline->runs, results, matching->ids, count, err);
     if (is_fine) {

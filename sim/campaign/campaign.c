@@ -14,6 +14,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
+#include "sim/base/order.h"
 #include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/campaign/boot_failures.h"
@@ -75,6 +76,7 @@ struct campaign {
     bool is_held;
     uint64_t prepared_index; /* of the seed whose episodes ran last, plus 1 */
     uint64_t total;
+    uint64_t finished; /* runs of the plan that the file has */
     int64_t shard_id;
     int64_t commit_at_ns;
     struct boot_failures boot_failures;
@@ -369,6 +371,14 @@ static void finish_run(struct campaign *campaign, struct order run, bool is_new)
         !options->on_first_seed(options->context, cell, is_new, campaign->err)) {
         campaign->is_failed = true;
     }
+    bool is_outdated = false;
+    campaign->outcome->skipped = campaign->progress.skipped;
+    if (++campaign->finished == min_u64(campaign->plan->cell_count, campaign->total) &&
+        options->review != NULL &&
+        !options->review(options->review_context, &is_outdated, campaign->err)) {
+        campaign->is_failed = true;
+    }
+    campaign->outcome->futility = is_outdated ? "be outdated" : campaign->outcome->futility;
     if (!stopping_finish(&campaign->stopping, campaign->results, cell,
                          campaign->outcome->cell_ids[cell], campaign->err)) {
         campaign->is_failed = true;

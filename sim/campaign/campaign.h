@@ -49,6 +49,10 @@ struct campaign_options {
     /* The first seed of the cell is in the file. It may be NULL. False ends the campaign. */
     bool (*on_first_seed)(void *context, uint32_t cell, bool is_new, struct err *err);
     void *context;
+    /* Called once, when the file has as many runs as the plan has cells. It may be NULL. The
+     * campaign ends if it sets `is_outdated`, and fails if it returns false. */
+    bool (*review)(void *context, bool *is_outdated, struct err *err);
+    void *review_context;
 };
 
 struct campaign_outcome {

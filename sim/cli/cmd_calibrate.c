@@ -7,6 +7,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/cli/cost_file.h"
 #include "sim/input/cpu_costs.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/group_title.h"
 #include "sim/spec/program.h"
 #include "sim/worker/calibrate/calibration.h"
@@ -35,7 +36,8 @@ static const char doc[] =
     "The costs hold for this workload and this kind of machine. Run the command while the machine "
     "is otherwise idle. It prints no costs if the measurement or the least-squares fit is "
     "uncertain by more than 25%. Such a group keeps its entry in the file. With a file and without "
-    "--rounds, squall repeats an uncertain measurement with 16 and 32 rounds.\n\n"
+    "--rounds, squall repeats an uncertain measurement with 16 and 32 rounds. If the scenario "
+    "has 'system.derivedCosts', it measures nothing, and writes those.\n\n"
     "Example:\n"
     "  squall calibrate etcd --allow-processes --set system.nodes=1\n\n"
     "Exit status: 0 the costs were measured, 2 usage or scenario error, 3 the costs could not be "
@@ -110,6 +112,9 @@ static void print_costs(const struct cost_fit *fit, bool is_for_file)
     printf("\n  %s:\n\n",
            is_for_file ? "Its costs are" : "Paste these lines into the group's 'options'");
     for (int cost = 0; cost < COST_COUNT; cost++) {
+        if (cost == COST_START && fit->cost_ns[cost] == 0) {
+            continue;
+        }
         if (cost == COST_PROCESS && fit->starts == 0) {
             printf("    # %s was not measured, because no new process served a request.\n",
                    program_cost_name(cost));
@@ -268,6 +273,26 @@ static int calibrate_kernel(const struct cost_file *file)
     return save(file, results, true);
 }
 
+/* A campaign has measured them, with the scenario's own load and restarts. */
+static int save_derived(const struct cost_file *file)
+{
+    const struct run_spec *spec = file->spec;
+    struct cost_result *results =
+        arena_alloc_array(file->arena, spec->group_count, sizeof(*results));
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_program *program = spec_program_of(at.part);
+        struct cost_result *result = &results[at.group];
+        if (program->has_derived_costs) {
+            result->state = COST_STATE_MEASURED;
+            result->fit.cost_ns[COST_REQUEST] = (double)program->cost_ns[COST_REQUEST];
+            result->fit.cost_ns[COST_START] = (double)program->cost_ns[COST_START];
+            printf("The costs of '%s' come from system.derivedCosts.", at.part->name);
+            print_costs(&result->fit, file->path != NULL);
+        }
+    }
+    return save(file, results, true);
+}
+
 /* `rounds` is 0 without --rounds. */
 static int calibrate(const struct run_spec *spec, uint32_t rounds)
 {
@@ -289,6 +314,8 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
     if (!cost_file_init(&file, spec, &arena, &err)) {
         diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED), "%s", err.text);
         status = EXIT_USAGE;
+    } else if (spec_has_derived_costs(spec)) {
+        status = save_derived(&file);
     } else if (spec_measures_cpu(spec)) {
         status = calibrate_kernel(&file);
     } else if (measure(&calibration, &file, rounds == 0 && file.path != NULL, &err)) {

@@ -5,6 +5,7 @@
 
 #include "analysis/results/results.h"
 #include "sim/base/diagnostics.h"
+#include "sim/campaign/derived_costs.h"
 #include "sim/campaign/job_export.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/stopping.h"
@@ -122,6 +123,23 @@ static double find_cost_s(const struct plan *plan, const char *out)
     results_close(results, NULL); /* nothing was written */
     text_release(&path);
     return (double)cost_us / 1e6;
+}
+
+/* All shards need the same CPU costs, so the jobs get those of the scenario's stored runs. */
+static void add_derived_costs(struct plan *plan, const char *out, struct arena *arena)
+{
+    struct text path;
+    const char *setting = "";
+    text_init(&path);
+    struct results *results = derived_costs_apply(plan) && find_results_of(plan, out, &path)
+                                  ? results_open(text_of(&path), RESULTS_READ, NULL)
+                                  : NULL;
+    if (results != NULL && derived_costs_recall(results, plan, NULL, &setting, &(struct err){0}) &&
+        *setting != '\0' && shared_options.set_count < SETS_MAX) {
+        shared_options.sets[shared_options.set_count++] = arena_strdup(arena, setting);
+    }
+    results_close(results, NULL);
+    text_release(&path);
 }
 
 static void print_time(double seconds)
@@ -317,6 +335,9 @@ int cmd_plan(int argc, char **argv)
             print_plan(&opened.plan, &arguments);
         } else if (status == EXIT_HELD) {
             status = check_directory(&names, &files, opened.plan.name, &arguments);
+        }
+        if (arguments.format != NULL && arguments.files[1] == NULL) {
+            add_derived_costs(&opened.plan, arguments.out, &arena);
         }
         close_plan(&opened);
     }

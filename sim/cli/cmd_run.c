@@ -19,10 +19,11 @@
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
 #include "sim/campaign/stopping.h"
-#include "sim/cli/live_rows.h"
+#include "sim/cli/costed_run.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/cli/run_cost.h"
 #include "sim/cli/run_coverage.h"
+#include "sim/cli/run_head.h"
 #include "sim/cli/run_options.h"
 #include "sim/search/corpus.h"
 #include "sim/spec/cluster.h"
@@ -281,42 +282,9 @@ struct entry {
     const char *out;   /* folder of the results; NULL: the usual one */
     const char *spare; /* used instead of out/NAME, which holds another scenario's failure */
     struct baseline baseline;
+    struct costed_run costs;
     struct outcome outcome; /* without a claim until it is judged */
 };
-
-static void print_head(const struct entry *entry, const struct shard *shard, FILE *out)
-{
-    const struct plan *plan = &entry->opened.plan;
-    bool is_estimate = true;
-    for (uint32_t i = 0; i < plan->cell_count; i++) {
-        is_estimate = is_estimate && asked_is_estimate(&plan->cells[i].spec);
-    }
-    struct arena arena;
-    struct text head;
-    arena_init(&arena);
-    text_init(&head);
-    text_printf(&head, "%s  %s", plan->name,
-                is_estimate ? "a calculation that runs no code"
-                                        : programs_describe(plan, &arena));
-    const char *size =
-        arena_printf(&arena, "  %u %s × %llu %s", plan->cell_count,
-                     plan->cell_count == 1 ? "configuration" : "configurations",
-                     (unsigned long long)plan->seed_count,
-                     plan->seed_count == 1 ? "seed" : "seeds");
-    const bool fits = wrap_columns(text_of(&head)) + wrap_columns(size) <= wrap_width();
-    text_printf(&head, "%s%s", fits ? "" : "\n", size);
-    if (entry->regressions > 0) {
-        text_printf(&head, ": %u %s from " CORPUS_FILE ", then %s", entry->regressions,
-                    entry->regressions == 1 ? "saved seed" : "saved seeds", entry->usual_seeds);
-    }
-    if (shard->of > 0) {
-        text_printf(&head, ", shard %u/%u", shard->index, shard->of);
-    }
-    wrap_printf(out, "%s\n", text_of(&head));
-    text_release(&head);
-    arena_release(&arena);
-    fflush(out);
-}
 
 /* What there is to say of runs that were not made now. `lacking`: those that the file lacks. */
 static void print_missing(const struct campaign_outcome *outcome, unsigned long long lacking,
@@ -512,11 +480,12 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
         &campaign,       arguments, folder->path,
         entry->out};
     const char *coverage = "";
-    live_rows_attach(&asked, folder->results, plan, &campaign);
+    entry->costs = (struct costed_run){&entry->opened, ended.baseline,
+                                       .out = arguments->is_quiet ? NULL : arguments->outputs.text};
     if ((arguments->is_until_precise && !rounds_find(plan, arguments->out, &asked.ends, err)) ||
         (arguments->has_coverage
              ? (coverage = run_coverage(folder, plan, &asked, &campaign, err)) == NULL
-             : !campaign_run(folder->results, plan, &asked, &campaign, err)) ||
+             : !costed_run_campaign(&entry->costs, folder->results, &asked, &campaign, err)) ||
         (arguments->shard.of == 0 &&
          !freshness_record_directory(folder->results, folder->name, err)) ||
         !conclude(&ended, &entry->outcome, err)) {
@@ -575,7 +544,8 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
         return EXIT_HELD;
     }
     if (!arguments->is_quiet) {
-        print_head(entry, &arguments->shard, arguments->outputs.text);
+        run_head_print(plan, entry->regressions, entry->usual_seeds, &arguments->shard,
+                       arguments->outputs.text);
     }
     struct folder folder;
     entry->out = place_results(entry, arguments);
@@ -589,6 +559,7 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
         outcome_init_failed(outcome, plan->name, plan->cells[0].spec.file, fail(&err));
         outcome_set_error(outcome, err.text, 0);
     }
+    costed_run_end(&entry->costs);
     if (is_open && !folder_close(&folder, &err)) {
         outcome->status = exit_worse(outcome->status, fail(&err));
     }
@@ -667,6 +638,7 @@ static void close_entries(struct vec *entries)
         if (entry->status == EXIT_HELD) {
             close_plan(&entry->opened);
         }
+        costed_run_release(&entry->costs);
     }
     vec_release(entries);
 }

@@ -80,6 +80,7 @@ static void add_entry(const struct cpu_costs_group *group, const struct cost_res
     }
     for (int cost = 0; cost < COST_COUNT; cost++) {
         if ((cost != COST_PROCESS || result->fit.starts > 0) &&
+            (cost != COST_START || result->fit.cost_ns[cost] > 0) &&
             (cost != COST_REQUEST || !group->is_measured)) {
             text_printf(text, "  %s: %s\n", program_cost_name(cost),
                         cost_file_format_ns(result->fit.cost_ns[cost], duration));

@@ -193,7 +193,8 @@ static bool is_replaced(const struct cpu_costs_group *group, const struct yaml_n
 {
     return group->is_measured && yaml_find(entry, CPU_COSTS_PROGRAM) != NULL &&
            (strcmp(cost, program_cost_name(COST_REQUEST)) == 0 ||
-            strcmp(cost, program_cost_name(COST_PROCESS)) == 0);
+            strcmp(cost, program_cost_name(COST_PROCESS)) == 0 ||
+            strcmp(cost, program_cost_name(COST_START)) == 0);
 }
 
 static const struct yaml_node *with_costs(const struct cpu_costs_group *group,

@@ -101,7 +101,8 @@ const struct yaml_node *system_files_change_groups(const struct yaml_node *syste
 static bool has_cpu_costs(const struct yaml_node *system, const struct yaml_node *options)
 {
     bool is_found = strcasecmp(convert_text(system, "cpuTime"), "measured") == 0 ||
-                    convert_at(system, "cpuCosts") != NULL;
+                    convert_at(system, "cpuCosts") != NULL ||
+                    convert_at(system, SPEC_DERIVED_COSTS_KEY) != NULL;
     for (int cost = 0; cost < COST_COUNT; cost++) {
         is_found = is_found || convert_at(options, program_cost_name(cost)) != NULL;
     }

@@ -18,6 +18,10 @@
  * file has them in a table of their own, because they depend on the host. */
 #define COMPUTATION_METRIC "computation "
 
+#define COMPUTATION_REQUESTS_NAME "requests"
+#define COMPUTATION_REQUEST_NAME  "request_ns"
+#define COMPUTATION_RESTART_NAME  "restart_ns"
+
 enum computation_figure {
     COMPUTATION_CPU,       /* the measured time */
     COMPUTATION_WORK,      /* the part of it outside of restarts */
@@ -41,6 +45,10 @@ enum computation_figure {
     COMPUTATION_EARLY_SENDS,
     COMPUTATION_SKIPPED,
     COMPUTATION_OVERLAPS,
+    /* All real time, whether it was charged or not (sim/campaign/derived_costs.c): */
+    COMPUTATION_REQUESTS,
+    COMPUTATION_REQUEST, /* the typical time for one of those */
+    COMPUTATION_RESTART, /* the longest time of a restarted node before it listens */
     /* These have one value per level: */
     COMPUTATION_LATE, /* how long the queue of the worst node exceeded the level's delay */
     COMPUTATION_JOBS, /* the computations that were longer than the level's delay */
@@ -65,12 +73,29 @@ struct computation {
 
 static inline const char *computation_figure_name(enum computation_figure figure)
 {
-    static const char *const names[COMPUTATION_FIGURES] = {
-        "cpu_ns",           "work_ns",      "job_ns_max",      "delay_ns_max",
-        "start_ns_max",     "down_ns",      "peak_millionths", "first_probe_millionths",
-        "probe_millionths", "lock_ns_max",  "lock_ns_mean",    "interrupt_ns_max",
-        "deadlines",        "early_ns_max", "early_ns",        "early_sends",
-        "skipped_ns",       "overlaps",     "late_ns",         "jobs"};
+    static const char *const names[COMPUTATION_FIGURES] = {"cpu_ns",
+                                                           "work_ns",
+                                                           "job_ns_max",
+                                                           "delay_ns_max",
+                                                           "start_ns_max",
+                                                           "down_ns",
+                                                           "peak_millionths",
+                                                           "first_probe_millionths",
+                                                           "probe_millionths",
+                                                           "lock_ns_max",
+                                                           "lock_ns_mean",
+                                                           "interrupt_ns_max",
+                                                           "deadlines",
+                                                           "early_ns_max",
+                                                           "early_ns",
+                                                           "early_sends",
+                                                           "skipped_ns",
+                                                           "overlaps",
+                                                           COMPUTATION_REQUESTS_NAME,
+                                                           COMPUTATION_REQUEST_NAME,
+                                                           COMPUTATION_RESTART_NAME,
+                                                           "late_ns",
+                                                           "jobs"};
     return names[figure];
 }
 

@@ -30,7 +30,8 @@ const struct sq_option spec_program_options[] = {
 #define OPTION(type, member, name, initial, choices, traits, text)                                 \
     {name, (enum sq_option_type)PLUGIN_##type, initial, choices, text},
 #include "sim/spec/program.def"
-#define COST(id, name, text) {name, SQ_OPTION_DURATION, "0s", "0s..1s", text},
+#define COST(id, name, text)                                                                       \
+    {name, SQ_OPTION_DURATION, "0s", COST_##id == COST_START ? "0s..10m" : "0s..1s", text},
 #include "sim/spec/program_cost.def"
 };
 
@@ -177,6 +178,16 @@ bool spec_measures_cpu(const struct run_spec *spec)
     return false;
 }
 
+bool spec_has_derived_costs(const struct run_spec *spec)
+{
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (spec_program_of(at.part)->has_derived_costs) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool spec_has_cpu_costs(const struct spec_program *program)
 {
     bool has_costs = program->measures_cpu;
@@ -199,7 +210,7 @@ bool spec_charges_cpu(const struct run_spec *spec)
 uint32_t spec_written_costs(const struct spec_group *group)
 {
     uint32_t costs = group->host.written_costs;
-    for (int cost = 0; cost < COST_COUNT; cost++) {
+    for (int cost = 0; cost < COST_COUNT && !spec_program_of(group)->has_derived_costs; cost++) {
         costs |= spec_program_of(group)->cost_ns[cost] > 0 ? cpu_cost_bit(cost) : 0;
     }
     return costs;

@@ -158,6 +158,8 @@ struct spec_program {
     bool tolerates_healed_exits;
     /* The keys `cpuTime`, `cpuSpeed` and `cpuReference` of `system`. Clients are never measured. */
     bool measures_cpu;
+    bool has_derived_costs;   /* `cost_ns` comes from a measurement, and no user has written it */
+    const char *group_name;   /* in the scenario, which is the same for all copies */
     uint64_t cpu_speed;       /* out of SPEC_SPEED_ONE; 0: the costs are not scaled */
     int64_t cpu_reference_ns; /* 0: production machines are as fast as the host */
 };
@@ -236,6 +238,7 @@ int64_t spec_cost_ns(const struct spec_program *program, int cost);
 bool spec_has_cpu_costs(const struct spec_program *program);
 /* True if any program of the run has CPU costs. */
 bool spec_charges_cpu(const struct run_spec *spec);
+bool spec_has_derived_costs(const struct run_spec *spec);
 /* The CPU costs of a group's host and program that are neither 0 nor the default (cpu_cost.h). */
 uint32_t spec_written_costs(const struct spec_group *group);
 /* True if any program of the run has measured CPU time. */

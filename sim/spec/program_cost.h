@@ -10,6 +10,10 @@
 
 #define COST_KIB_BYTES 1024
 
+#define SPEC_COST_NS_MAX       INT64_C(1000000000)
+#define SPEC_START_NS_MAX      (600 * SPEC_COST_NS_MAX)
+#define SPEC_DERIVED_COSTS_KEY "derivedCosts"
+
 enum program_cost {
 #define COST(id, ...) COST_##id,
 #include "sim/spec/program_cost.def"

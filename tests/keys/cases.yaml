@@ -980,6 +980,9 @@ exceptions:
   - keys: "system.healedExits model.process.optionalAfter"
     kinds: anywhere
     reason: They need services that fail, which tests/cli/verdicts/restarts.sh has.
+  - keys: "system.derivedCosts* model.process.cpuPerStart"
+    kinds: anywhere
+    reason: They need a program that computes or restarts, which tests/cli/kernel/derived_costs.sh has.
   - keys: "system.{cpuSpeed,cpuReference}"
     kinds: anywhere
     reason: They need measured CPU time, with which no two runs are equal. tests/cli/kernel/cpu_speed.sh tests them.

@@ -9,6 +9,7 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/program/request_time.h"
 #include "sim/host/usage.h"
 #include "sim/spec/cpu_quota.h"
 #include "sim/spec/program.h"
@@ -41,6 +42,8 @@ struct backlog {
     int64_t start_ns; /* of the latest start */
     int64_t slot;     /* the number of the latest one since time 0 */
     int64_t slots_ns[SLOTS];
+    int64_t restart_ns; /* all real time of the latest start */
+    struct request_time requests;
     struct lag lag;
     struct computation figures;
 };
@@ -202,7 +205,7 @@ void backlog_on_boot(struct sq_env *env)
     backlog->lag = (struct lag){0};
     if (backlog_is_measured(env)) {
         drain(world, backlog, max_i64(world_now(world), backlog->at_ns));
-        backlog->total_ns = backlog->charged_ns = backlog->start_ns = 0;
+        backlog->total_ns = backlog->charged_ns = backlog->start_ns = backlog->restart_ns = 0;
         backlog->credit_ns = backlog->whole_credit_ns = 0;
         backlog->debt_ns = backlog->charged_debt_ns = 0;
         backlog->is_starting = backlog->has_listened;
@@ -241,6 +244,13 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
     backlog->lag.running_ns += quota_time_ns(work, whole_ns);
     if (!backlog_is_measured(env)) {
         return;
+    }
+    if (backlog->is_starting) {
+        backlog->restart_ns += work->real_ns;
+        raise_to(&backlog->figures, COMPUTATION_RESTART, backlog->restart_ns);
+    } else if (backlog->has_listened && world_now(world) >= world->spec->warmup_ns) {
+        request_time_add(&backlog->requests,
+                         (struct request_window){work->real_ns, work->requests});
     }
     const int64_t since_ns = backlog->at_ns;
     const int64_t now_ns =
@@ -292,8 +302,12 @@ void backlog_summarize(const struct world *world, const struct spec_group *group
     if (world->usage->backlogs == NULL) {
         return;
     }
+    struct request_window all_requests = {0};
     for (sq_node node = group->first; node < group->first + group->count; node++) {
         struct backlog backlog = world->usage->backlogs[node];
+        const struct request_window own_requests = request_time_typical(&backlog.requests);
+        all_requests.ns += own_requests.ns;
+        all_requests.count += own_requests.count;
         drain(world, &backlog, max_i64(world->limit_ns, backlog.at_ns));
         backlog.figures.values[COMPUTATION_DOWN][0] /= group->count;
         backlog.figures.values[COMPUTATION_LOCK_MEAN][0] =
@@ -306,4 +320,7 @@ void backlog_summarize(const struct world *world, const struct spec_group *group
             }
         }
     }
+    summary->values[COMPUTATION_REQUESTS][0] = all_requests.count;
+    summary->values[COMPUTATION_REQUEST][0] =
+        all_requests.count > 0 ? all_requests.ns / all_requests.count : 0;
 }

@@ -18,6 +18,7 @@ struct backlog_work {
     int64_t charged_ns; /* the virtual CPU time that the run has already spent on it */
     int64_t ahead_ns;   /* how far the node has run ahead of the virtual time */
     uint32_t jobs;      /* equal parts, evenly spaced since the previous report; at least 1 */
+    uint32_t requests;  /* that they have read meanwhile */
     uint32_t cores;     /* that the programs can use; at least 1 */
     int64_t quota_ns;   /* the option `cpuQuota` */
 };

@@ -9,6 +9,7 @@
 #include "sim/input/build/build.h"
 
 #include "sim/base/order.h"
+#include "sim/input/build/build_derived_costs.h"
 #include "sim/input/build/build_episodes.h"
 #include "sim/input/build/build_writes.h"
 #include "sim/input/language.h"
@@ -612,4 +613,5 @@ void build_judging(struct build *build)
     build_thresholds(build);
     build_episode_goals(build);
     build_write_counts(build);
+    build_derived_costs_finish(build);
 }

@@ -12,6 +12,7 @@
 #include "sim/base/vec.h"
 #include "sim/input/build/build_pod.h"
 #include "sim/input/build/build_controller.h"
+#include "sim/input/build/build_derived_costs.h"
 #include "sim/input/kernel_settings.h"
 #include "sim/input/option.h"
 #include "sim/spec/ulimit.h"
@@ -562,6 +563,7 @@ void build_program(struct build *build, const struct yaml_node *options, struct 
     program->settle_ns = view_number(system, "settle", 0);
     program->tolerates_healed_exits = view_number(system, "healedExits", 0) != 0;
     read_cpu_time(system, program);
+    build_derived_costs(system, group, program);
     if (build->diag->count == errors && !options->is_bad) {
         check_health(build, view, program);
         check_image(build, view, program);

@@ -7,6 +7,7 @@
 #include "sim/input/compose/system.h"
 #include "sim/input/kubernetes/system.h"
 #include "sim/input/build/build_controller.h"
+#include "sim/input/build/build_derived_costs.h"
 #include "sim/input/build/build_labels.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
@@ -432,11 +433,18 @@ static const struct schema_key system_keys[] = {
                     "'squall calibrate' measures the costs and writes this file. An option such "
                     "as 'cpuPerRequest' in the scenario overrides the file's value",
      .example = "./costs.yaml"},
+    {.name = SPEC_DERIVED_COSTS_KEY,
+     .form = SCHEMA_LIST,
+     .object = &derived_cost_object,
+     .description = "The CPU costs that 'squall run' has derived from the programs' real CPU time. "
+                    "It writes this key into results and printed commands. A verdict on timing "
+                    "must also hold at half and double these costs",
+     .example = "[{group: main, cpuPerRequest: 20ms}]"},
     {.name = "cpuTime",
      .type = SCHEMA_CHOICE,
      .choices = "declared|measured",
      .description = "How much virtual time the computation of real programs takes. By default, it "
-                    "takes only the declared costs, such as 'cpuPerRequest'. With 'measured', it "
+                    "takes only fixed costs, such as 'cpuPerRequest'. With 'measured', it "
                     "takes the CPU time that the programs really use. Each run then has a "
                     "recording of that time, from which it replays",
      .example = "measured"},

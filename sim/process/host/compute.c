@@ -18,6 +18,7 @@ void compute_begin(struct process *process)
         compute->cost_ns[cost] = spec_cost_ns(program, cost);
     }
     compute->has_costs = spec_has_cpu_costs(program);
+    compute->owes_start = backlog_is_measured(process->env) && program_now(process->env) > 0;
     compute->quota.ns = program->cpu_quota_ns;
     recording_begin(process);
 }

@@ -81,6 +81,7 @@ static void begin_reading(struct process *process)
     watch->turns = watch->steps = watch->processes = 0;
     watch->total_ns = watch->charged_ns = 0;
     watch->spins = process->shm->compute.spins;
+    process->shm->compute.requests = 0;
 }
 
 void stopwatch_before_turn(struct process *process)
@@ -141,6 +142,7 @@ static void report(struct process *process, bool is_long)
                                        .charged_ns = watch->charged_ns + messages_ns,
                                        .ahead_ns = shm->now_ns - watch->turn_began_ns,
                                        .jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
+                                       .requests = shm->compute.requests,
                                        .cores = cores > 0 ? cores : 1,
                                        .quota_ns = shm->compute.quota.ns});
 }

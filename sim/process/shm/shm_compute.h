@@ -76,6 +76,8 @@ struct shm_stretch {
 struct shm_compute {
     int64_t cost_ns[COST_COUNT];
     bool has_costs;
+    bool owes_start;
+    uint32_t requests; /* that the programs have read; squall collects and clears it */
     bool is_full;      /* every CPU of the node has a computing thread, or the node is throttled */
     uint16_t spins;    /* counts the interrupted spin loops, and wraps around */
     uint32_t threads;  /* that are computing */

@@ -37,7 +37,7 @@ shows ' via-stdout$' ' via-stderr$' ' via-link$' ' via-process-1$'
 passes mounts "$mounts, readOnly: [/frozen, /var/run/secrets/key], files: {/app/conf: inline, /run/new/conf: memory}"
 holds 'a bind mount leaves the host unchanged' [ "$(cat host/file secret; ls host; ls -d none 2>/dev/null)" = $'host\nhost\nfile\nsub' ]
 passes read_only "$mounts, readOnly: [/], workingDirectory: /made/here"
-passes owner "$mounts, user: '1000:1001', extraGroups: [7]"
+passes owner "$mounts, user: '1000:1001', extraGroups: [7]" 'accept: [host-permissions]'
 passes permissions
 passes capacity '' 'disk: {default: {capacity: 1MiB}}'
 

@@ -44,7 +44,7 @@ binds='mounts: {/key: ./key, /site: ./site, /shared: "shared:./site/public", /ab
 expect_outcome 0 "$nothing" -- job 'cat /site/public/page /shared/page; ! touch /absent/new' "user: app, $binds"
 expect_outcome 0 "$nothing" -- job 'cat /key; touch /site/new /absent/new; chown app /site/public; su app -c "touch /site/public/new"' "$binds"
 for use in 'cat /key' 'touch /site/new' 'touch /shared/new' 'chmod 700 /site'; do
-    expect_outcome 0 "$(found host-permissions) | .status == 0" -- job "$use" "user: app, $binds"
+    expect_outcome 3 "$(found host-permissions) | .status == 3" -- job "$use" "user: app, $binds"
     expect_outcome 1 "$nothing" -- job "$use" "user: app, hostPermissions: true, $binds"
 done
 expect_outcome 1 "$(found host-permissions) | .observed | contains(\"/key\")" -- job 'test $(stat -c %a /key) = 600' "$binds"

@@ -100,12 +100,6 @@ store b peak_millionths=0.19
 trusted "${recovery[@]}"
 store b peak_millionths=0.2
 doubted "${recovery[@]}"
-sql b 'DROP TABLE computation; PRAGMA user_version=2'
-expect_outcome 3 'claim("no-cpu-cost").status == 3' -- squall gate b
-for case in 99us:1 100us:0; do
-    expect_outcome 0 "[claims(\"interference\") | select(.topic == \"no-cpu-cost\")] | length == ${case#*:}" -- \
-        web "cost-${case%:*}" "${recovery[@]:1}" --set "system.host.cpu.perMessage=${case%:*}"
-done
 
 eventually=(c --set "$stall" --set 'checks=[{eventually: {name: recovers, predicate: goodput >= 0.9 * baseline, within: 3s}}]')
 trusted "${eventually[@]}"
@@ -135,7 +129,7 @@ slow=(--set 'system.options.command=[./helper, http, 60, 0]')
 trusted boot "${slow[@]}"
 figure boot start_ns_max '= 0'
 doubted restarted "${slow[@]}" --set "$restart" --set load.ops.rate=500/s --set time.limit=5s --set time.warmup=3s \
-    --set 'thresholds={outage: ["max < 10ms"]}' --seeds 2 --set seedsPerBoot=2
+    --set system.options.cpuPerRequest=1us --set 'thresholds={outage: ["max < 10ms"]}' --seeds 2 --set seedsPerBoot=2
 figure restarted start_ns_max '> 10e6'
 
 # No request can wait for a group that neither a load nor another program calls.

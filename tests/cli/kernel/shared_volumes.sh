@@ -80,7 +80,7 @@ job a 'sleep 1; [ "$(cat /v/sub/file)" = host ]; echo changed >/v/sub/file; echo
     "mounts: {/v: 'shared:./host', /one: 'shared:./host/sub/file'}, user: '1000'"
 job b 'sleep 2; [ "$(cat /v/sub/file)" = changed ]; [ "$(echo $(cat /etc/two))" = "host more" ]; if rm /etc/two; then exit 1; fi' \
     "mounts: {/v: 'shared:./host/../host/', /etc/two: 'shared:./host/sub/file'}"
-passes --seeds 1..2
+passes --seeds 1..2 --set 'accept=[host-permissions]'
 holds 'the host keeps its file' grep -qx host host/sub/file
 
 # ---------------------------------------------------------------------------------------------- locks and events

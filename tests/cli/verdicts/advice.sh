@@ -27,7 +27,7 @@ incompatible-server|protocol|system.options.protocol=http
 io-limit|nodes|system.nodes=2|system.options.command=[./helper, unread, 750]
 large-value|valueSize|load.ops.workload.valueSize=1KB
 never-fails|availability.nodeGroups|availability.nodeGroups=[{name: db, mttf: 90d, mttr: 4h, needed: any}]
-no-cpu-cost|cpuPerRequest|system.options.cpuPerRequest=1ms
+no-cpu-cost|cpuPerRequest|system.options.cpuPerRequest=1ms|system.host=null
 no-pause-points|pauses|faults.stalls.pauses=false
 no-steady-state|time.warmup|load.growing.stages=[{duration: 3h, target: 2/s}]
 pod-limit|spares|system.spares=1

@@ -7,7 +7,8 @@ cp "$root"/tests/cli/interference/{no-cpu-cost.yaml,helper.c} .
 ${CC:-cc} -o helper helper.c || exit 2
 
 # A server that only waits passes without a CPU cost. One that computes as much as its CPU limit allows does not.
-expect 0 no-cpu-cost -- squall map no-cpu-cost.yaml --allow-processes --load 10/s --trigger 1s
+sed -i 's/, host: .*/}/' no-cpu-cost.yaml
+expect 0 -- squall map no-cpu-cost.yaml --allow-processes --load 10/s --trigger 1s
 sed 's|protocol: client.*]|protocol: http, port: 8080, command: [./helper, http, 0, 2], cpuQuota: 1ms|' no-cpu-cost.yaml >busy.yaml
 expect_outcome 3 '.claims[.answer.claim].topic == "ignored-cpu"' -- squall run busy.yaml --allow-processes
 replays_doubt ignored-cpu

@@ -44,7 +44,6 @@ while read -r word family scope reach key <&3; do
     [ "$word" != recording-limit ] || continue # recordings.sh tests it
     [[ $word != noisy-host && $word != other-machine ]] || continue # cpu_speed.sh tests them
     [ ! -e "$root/tests/cli/tested/$word.yaml" ] || continue # tested.sh tests it
-    [ "$word" != no-cpu-cost ] || reach=NONE # programs_cpu_time.sh tests results without the CPU use
     if [ "$reach" = NONE ]; then
         expect_outcome 0 "$(warns "$word")" "$(found "$word") | .message | contains(\"$key\")" -- run "$word"
         shows "^  warning: .*$key"
@@ -110,7 +109,7 @@ expect_outcome 0 "$(found busy-clients) | numbers_in(.observed)[0] == 64" -- \
 # A request that only waits for a process is hidden from the system too.
 expect_outcome 3 "$(found busy-clients) | .status == 3" -- \
     run no-cpu-cost --set system.options.copies=1 --set 'system.options.command=[./helper, client, 1]' \
-    --set client.timeout=2s --out waits
+    --set client.timeout=2s --set system.host=null --out waits
 # The final reads start no process, and are repeated without a warning.
 cat >final.yaml <<'END'
 squall: 2
@@ -126,7 +125,7 @@ expect 1 'copy 4 ' '!copy 5 ' -- squall replay final.yaml --allow-processes --se
 expect 0 'copy 5 ' -- squall replay demand.yaml --allow-processes --seed 1 --trace text
 
 # ---------------------------------------------------------------------------------------------- CPU costs
-expect_outcome 0 "$nothing" -- run no-cpu-cost --set system.options.cpuPerRequest=1ms --out cost
+expect_outcome 0 "$nothing" -- run no-cpu-cost --set system.options.cpuPerRequest=1ms --set system.host=null --out cost
 
 # ---------------------------------------------------------------------------------------------- power losses
 # Seed 1 keeps the log as well, but squall repeats it without the log.

@@ -34,11 +34,12 @@ long compute_transfer(long result)
 /* The queue does not record where messages end, so they count as being of equal size. */
 void compute_requests(struct shm_socket *socket, size_t size)
 {
-    if (shm->compute.has_costs && size > 0) {
+    if (size > 0) {
         const uint32_t count = (uint32_t)(socket->messages * size / (size + shm_unread(socket)));
         SHM_ASSERT(count <= socket->messages);
         socket->messages -= count;
         compute_add(COST_REQUEST, count);
+        shm->compute.requests += count;
         meter_requests(count);
     }
 }
@@ -47,6 +48,8 @@ int64_t compute_end_call(void)
 {
     SHM_ASSERT(shm->compute.has_costs);
     struct shm_thread *thread = thread_self();
+    compute_add(COST_START, shm->compute.owes_start);
+    shm->compute.owes_start = false;
     const int64_t before_ns = thread->owed_ns;
     compute_add(COST_CALL, is_clock_call() ? 0 : 1);
     if (thread->owed_ns < before_ns + COMPUTE_CALL_MIN_NS) {

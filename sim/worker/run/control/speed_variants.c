@@ -36,7 +36,7 @@ void speed_variants_init(struct speed_variants *variants, speed_variants_run_fn 
 
 static void scale_program(struct spec_group *group, uint32_t percent, struct arena *arena)
 {
-    if (spec_program_of(group)->measures_cpu) {
+    if (spec_program_of(group)->measures_cpu || spec_program_of(group)->has_derived_costs) {
         struct spec_program *program = arena_memdup(arena, group->program, sizeof(*program));
         program->cpu_speed = program->cpu_speed * percent / SPEED_OWN;
         group->program = program;
@@ -248,7 +248,7 @@ void speed_variants_run(struct speed_variants *variants, const struct cell *cell
 {
     const struct run_spec *spec = &cell->spec;
     bool has_doubt = false;
-    if (!spec_measures_cpu(spec) || is_unsafe(spec, result)) {
+    if (!speed_is_uncertain(spec) || is_unsafe(spec, result)) {
         return;
     }
     if (has_overlap(spec, result, &has_doubt)) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Repeats some runs with measured CPU time at half or double speed or with preemption, and adds the
- * answers to the questions of analysis/doubt/speed_question.h to their results. A variant is not
- * stored, and cannot be replayed. */
+ * Repeats some runs with measured CPU time or derived costs at half or double speed or with
+ * preemption, and adds the answers to the questions of analysis/doubt/speed_question.h to their
+ * results. A variant is not stored, and cannot be replayed. */
 #ifndef SQUALL_WORKER_SPEED_VARIANTS_H
 #define SQUALL_WORKER_SPEED_VARIANTS_H
 
