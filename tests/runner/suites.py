@@ -221,6 +221,7 @@ def extra_items(build, squall, extra):
     for kind in ('model', 'plugin', 'program'):
         yield script(f'shrunk/{kind}s', 'tests/bugs/shrunk.py', squall, f'{kind}/*', targets=('all', 'planted'),
                      covers=(RUNS, 'sim/search/', 'sim/cli/cmd_shrink', 'analysis/doubt/regression'))
+    yield script('verdicts/defaults', 'tests/verdicts/defaults.py', squall, '1..24')
     yield script('printed-commands', 'tests/verdicts/printed_commands.py', squall, '1..30')
     yield script('verdicts/objectives', 'tests/theory/objectives.py', squall)
     yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')
