@@ -483,8 +483,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     judge->run.again = has_limit(end) ? NULL : end->again;
     for (uint32_t i = 0; i < judge->active_count; i++) {
         struct check *check = judge->active[i];
-        /* The counted writes come last, and add nothing to a failure of the scenario's own checks.
-         */
+        /* The counted writes come last, and add nothing to another check's failure. */
         judge->run.has_lost_writes = end->has_lost_writes && judge_first_violation(judge) == NULL;
         if (check->ops->finish != NULL) {
             check->ops->finish(check);

@@ -575,8 +575,7 @@ bool audit_extend(struct audit *audit, bool is_recovering)
     const bool is_asked = audit_is_asked(audit->world->spec);
     const bool is_progressing = is_recovering || audit->progress_ns > audit->end_ns - PROGRESS_NS ||
                                 (is_asked && restart_lost_nodes(audit, true));
-    /* Nobody has asked for a node that was to stay down, and its return could itself lose writes.
-     */
+    /* No check needs a node that was to stay down, and its return could itself lose writes. */
     if (!is_progressing && !is_asked) {
         audit->is_given_up = true;
         (void)restart_lost_nodes(audit, false);

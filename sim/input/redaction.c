@@ -4,6 +4,7 @@
  * without references, because the output of a repeated run may contain the value of a file. */
 #include "sim/input/redaction.h"
 
+#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/secrets.h"
 #include "sim/base/url.h"
@@ -29,6 +30,7 @@ struct rewriting {
     struct arena *arena;
     struct diag *diag; /* for unknown references; may be NULL */
     bool hides;
+    bool keeps_paths; /* those of faults select files */
     const struct secret *secrets;
     uint32_t count;
 };
@@ -139,7 +141,9 @@ static const struct yaml_node *rewrite_scalar(const struct rewriting *rewriting,
 {
     struct text text;
     text_init(&text);
-    if (rewriting->hides && strcmp(key, "path") == 0) {
+    if (rewriting->keeps_paths && strcmp(key, "path") == 0) {
+        text_add(&text, node->text);
+    } else if (rewriting->hides && strcmp(key, "path") == 0) {
         secrets_add_referring(&text, node->text); /* as in the request's name (part.c) */
     } else if (rewriting->hides) {
         hide(rewriting, node->text, key, &text);
@@ -191,7 +195,15 @@ static const struct yaml_node *rewrite_scenario(struct rewriting rewriting,
                                                 const struct yaml_node *tree)
 {
     rewriting.secrets = secrets_list(&rewriting.count);
-    return tree != NULL ? rewrite(&rewriting, tree, NULL) : NULL;
+    static const char *const keys[] = {"system", "load", "faults", "checks", "availability"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        const struct yaml_node *old = yaml_find(tree, keys[i]);
+        rewriting.keeps_paths = strcmp(keys[i], "faults") == 0;
+        const struct yaml_node *node = old != NULL ? rewrite(&rewriting, old, NULL) : NULL;
+        tree = node != old ? yaml_with(rewriting.arena, tree, yaml_find_key(tree, keys[i]), node)
+                           : tree;
+    }
+    return tree;
 }
 
 static const char *print_tree(const struct yaml_node *tree, struct arena *arena)

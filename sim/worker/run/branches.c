@@ -2,8 +2,8 @@
  *
  * Each arm is a run with a derived spec, so it has a digest and can be replayed by itself. The
  * branch as written pauses before its end, and goes on if the decision wants more of it. So does a
- * mitigation. An arm
- * that has ended is repeated for a longer request, from a fork if its runner has one. */
+ * mitigation. An arm that has ended is repeated for a longer request, from a fork if its runner has
+ * one. */
 #include "sim/worker/run/branches.h"
 
 #include "analysis/metastability/arm_spec.h"
