@@ -50,9 +50,8 @@ expect_outcome 0 "$(busy CPU 0.19 0.21) and $(busy CPU-quota 0.97 1)" -- run --s
 
 # With too low a cost, the quota shrinks the capacity against which the real CPU time is evaluated.
 free=(run "$set.command=[./locks, before, 10000000]" --set 'load.ops={rate: 30/s, arrivals: uniform}'
-    --set 'thresholds={latency: ["max < 150ms"]}' --set time.limit=1200ms)
-expect_outcome 3 'claims("interference") | select(.topic == "ignored-cpu") | .status == 3' -- "${free[@]}" "$set.cpuQuota=1ms" \
-    "$set.cpuPerRequest=1us"
+    --set 'thresholds={latency: ["max < 150ms"]}' --set time.limit=1200ms "$set.cpuPerRequest=1us")
+expect_outcome 3 'claims("interference") | select(.topic == "ignored-cpu") | .status == 3' -- "${free[@]}" "$set.cpuQuota=1ms"
 expect_outcome 0 -- "${free[@]}"
 
 for quota in 999us 6401ms; do
