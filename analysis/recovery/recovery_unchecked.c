@@ -39,8 +39,8 @@ struct review {
     const struct spec_load *load;
     const struct request_flow *flow;
     struct calm calm;
-    int64_t load_success_ns;
-    int64_t ended_ns;  /* as PART_OUTAGE_ENDED */
+    int64_t load_success_ns; /* A success after the time limit may be due to squall's healing. */
+    int64_t ended_ns;        /* as PART_OUTAGE_ENDED */
     bool is_diagnosed; /* a diagnosis would continue it, so this review requests no longer run */
     bool is_pausing;   /* its requests fail at the end, if only for as long as they have before */
     bool is_allowed;   /* the scenario accepts or tolerates the harm that was found */
@@ -156,7 +156,7 @@ static int64_t final_gap_ns(struct review *review, struct flow_filter filter, in
 static bool review_stop(struct review *review, struct flow_filter filter)
 {
     const struct run_spec *spec = review->run->spec;
-    const int64_t success_ns = flows_success_ns(review->flow, filter);
+    const int64_t success_ns = flows_success_ns(review->flow, filter, review->run->flows->until_ns);
     const int64_t gap_ns = final_gap_ns(review, filter, success_ns);
     const bool is_hidden = review->success_ns - success_ns >= VERDICT_GRACE_NS;
     const bool is_hidden_from_check = review->steady_success_ns - success_ns >= VERDICT_GRACE_NS;
@@ -436,7 +436,7 @@ static void review_load(struct review *review, uint32_t index)
     review->flow = flows_at(review->run->flows, index);
     ASSERT(review->flow != NULL && review->flow->role == FLOW_LOAD);
     review->calm = calm_of(spec, review->result, review->load);
-    review->load_success_ns = flows_success_ns(review->flow, whole);
+    review->load_success_ns = flows_success_ns(review->flow, whole, review->run->flows->until_ns);
     review->observed = 0;
     review->is_pausing = false;
     review->is_diagnosed = part_has_diagnosis(spec) && spec->outage == NULL &&
@@ -515,7 +515,8 @@ void recovery_unchecked_review(const struct recovery_unchecked *run, struct run_
         return;
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
-        const int64_t success_ns = flows_success_ns(flows_at(run->flows, i), whole);
+        const int64_t success_ns =
+            flows_success_ns(flows_at(run->flows, i), whole, run->flows->until_ns);
         review.success_ns = max_i64(review.success_ns, success_ns);
         if (!spec->loads[i].is_trigger) {
             review.steady_success_ns = max_i64(review.steady_success_ns, success_ns);

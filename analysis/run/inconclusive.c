@@ -81,7 +81,7 @@ static bool is_explained(const struct calm *calm, struct fault_gap request, int6
 static void review_kind(const struct calm *calm, const struct request_flow *flow,
                         struct flow_filter kind, struct review *review)
 {
-    const int64_t success_ns = flows_success_ns(flow, kind);
+    const int64_t success_ns = flows_success_ns(flow, kind, INT64_MAX);
     const int64_t limit_ns = calm->spec->limit_ns;
     uint32_t unexplained = 0;
     for (uint32_t i = 0; i < flow->requests.count && !review->is_suspect; i++) {

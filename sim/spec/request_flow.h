@@ -113,13 +113,15 @@ static inline bool flow_is_success(const struct flow_request *request)
     return request->error == 0 && request->end_ns != FLOW_NEVER;
 }
 
-/* The end of the latest success; 0: there is none. */
-static inline int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter)
+/* The end of the latest success up to that instant; 0: there is none. */
+static inline int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter,
+                                       int64_t until_ns)
 {
     const struct flow_request *requests = flow->requests.items;
     int64_t success_ns = 0;
     for (uint32_t i = 0; i < flow->requests.count; i++) {
-        if (flow_matches(filter, &requests[i]) && flow_is_success(&requests[i])) {
+        if (flow_matches(filter, &requests[i]) && flow_is_success(&requests[i]) &&
+            requests[i].end_ns <= until_ns) {
             success_ns = max_i64(success_ns, requests[i].end_ns);
         }
     }

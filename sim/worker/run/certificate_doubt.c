@@ -13,8 +13,8 @@ static bool has_gone_wrong(const struct world *world, const struct run_result *r
 {
     bool is_found = result->verdict != VERDICT_PASS;
     for (uint32_t i = 0; i < world->load_count && !is_found; i++) {
-        is_found =
-            flows_success_ns(flows_at(&world->flows, i), (struct flow_filter){FLOW_WHOLE, 0}) <= 0;
+        is_found = flows_success_ns(flows_at(&world->flows, i), (struct flow_filter){FLOW_WHOLE, 0},
+                                    INT64_MAX) <= 0;
     }
     return is_found || crossing_find(world->spec, result, NULL) != NULL;
 }
