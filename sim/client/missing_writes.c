@@ -74,5 +74,6 @@ bool missing_writes_await(struct missing_writes *missing, const struct sq_operat
 
 uint64_t missing_writes_count(const struct missing_writes *missing)
 {
-    return missing->has_found || !missing->has_missed ? missing->count : 0;
+    const bool stores_nothing = missing->has_missed && !missing->has_found;
+    return stores_nothing && missing->spec->fault_count > 0 ? 0 : missing->count;
 }

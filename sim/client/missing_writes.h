@@ -13,7 +13,7 @@ struct missing_writes {
     const struct run_spec *spec;
     struct map latest; /* (group, key) -> the last invocation of an acknowledged write */
     struct map ends; /* (group, key, value) -> the last moment at which it may have been written */
-    uint64_t count;  /* of keys that are missing for good */
+    uint64_t count;  /* of keys that are permanently missing */
     bool has_found;  /* some read has returned a value */
     bool has_missed; /* a read of the load has found nothing after a write */
     int64_t due_ns;  /* the replicas have settled by then; 0: no read has missed a write */
@@ -26,8 +26,8 @@ void missing_writes_release(struct missing_writes *missing);
 /* For each successful final read of a register. True: repeat it later. */
 bool missing_writes_await(struct missing_writes *missing, const struct sq_operation *read,
                           bool is_repeated);
-/* The keys that are missing for good. It is 0 for a server that has never returned a write,
- * although the load has asked for some. */
+/* The keys that are permanently missing. Faults are not blamed for a server that has never
+ * returned a write, although the load has asked for some. */
 uint64_t missing_writes_count(const struct missing_writes *missing);
 
 #endif
