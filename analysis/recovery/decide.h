@@ -50,7 +50,7 @@ struct diagnosis {
 
 /* The trigger arm has run. Its spec has the terms of the test. */
 struct diagnosis recovery_diagnose(const struct recovery_arms *arms);
-/* The probe arm stands at the end of its mitigation. Its `until_ns` is 0 unless that should go on.
+/* The probe arm stands at the end of its mitigation. Its `until_ns` is 0 unless that continues.
  */
 struct recovery_request recovery_continue_relief(const struct recovery_arms *arms);
 

@@ -28,7 +28,6 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/program.h"
 
-#include <math.h>
 #include <string.h>
 
 constexpr double SHARE = 0.1;
@@ -138,17 +137,18 @@ static void add_cell(struct cpu_use *use, const struct spec_group *group,
     const double work_ns = request_ns * values[2].real;
     if (values[2].real > 0) {
         use->request_ns_max =
-            use->requests > 0 ? fmin(use->request_ns_max, 2 * request_ns) : 2 * request_ns;
+            use->requests > 0 ? min_double(use->request_ns_max, 2 * request_ns) : 2 * request_ns;
         use->requests += values[2].real;
         use->work_ns += work_ns;
     }
     if (values[3].real > 0) {
-        use->start_ns = use->start_ns > 0 ? fmin(use->start_ns, values[3].real) : values[3].real;
+        use->start_ns =
+            use->start_ns > 0 ? min_double(use->start_ns, values[3].real) : values[3].real;
     }
-    use->utilization = fmax(use->utilization, work_ns / fmax(values[4].real, 1) / group->count /
-                                                  spec_cpus(group->program));
-    use->client_ns = fmax(use->client_ns, work_ns / fmax(values[5].real, 1));
-    use->latency_ns = fmax(use->latency_ns, values[6].real);
+    use->utilization = max_double(use->utilization, work_ns / max_double(values[4].real, 1) /
+                                                        group->count / spec_cpus(group->program));
+    use->client_ns = max_double(use->client_ns, work_ns / max_double(values[5].real, 1));
+    use->latency_ns = max_double(use->latency_ns, values[6].real);
 }
 
 bool derived_costs_measure(struct results *results, struct plan *plan, const int64_t *cell_ids,
@@ -191,48 +191,52 @@ bool derived_costs_measure(struct results *results, struct plan *plan, const int
 
 static double request_ns_of(const struct cpu_use *use)
 {
-    return use->requests > 0 ? fmin(use->work_ns / use->requests, use->request_ns_max) : 0;
+    return use->requests > 0 ? min_double(use->work_ns / use->requests, use->request_ns_max) : 0;
 }
 
 /* An outage test sets its own deadlines. */
 static bool matters(const struct run_spec *spec, const struct cpu_use *use, bool is_compared)
 {
     const bool is_timed = is_compared || speed_has_question(spec);
-    double latency_ns = is_compared ? use->latency_ns : (double)INFINITY;
-    double start_ns = is_timed && spec->outage == nullptr ? NS_PER_S : (double)INFINITY;
+    double latency_ns = is_compared ? use->latency_ns : (double)INT64_MAX;
+    double start_ns = is_timed && spec->outage == nullptr ? NS_PER_S : (double)INT64_MAX;
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct threshold *limit = &spec->thresholds[i].limit;
         const bool is_time = !limit->is_difference && limit->aggregation != THRESHOLD_RATE &&
                              limit->aggregation != THRESHOLD_COUNT && threshold_holds(limit, 0);
         if (is_time && limit->metric == THRESHOLD_LATENCY) {
-            latency_ns = fmin(latency_ns, limit->value);
+            latency_ns = min_double(latency_ns, limit->value);
         } else if (is_time &&
                    (limit->metric == THRESHOLD_OUTAGE || limit->metric == THRESHOLD_RECOVERY)) {
-            start_ns = fmin(start_ns, SHARE * limit->value);
+            start_ns = min_double(start_ns, SHARE * limit->value);
         }
     }
     const bool is_busy =
         (is_timed && use->utilization >= SHARE) || use->client_ns >= SHARE * latency_ns;
     return (is_busy && use->work_ns >= 2 * NOISE_NS) ||
-           use->start_ns >= fmax(start_ns, 2 * NOISE_NS);
+           use->start_ns >= max_double(start_ns, 2 * NOISE_NS);
 }
 
 /* `count` such times were measured. */
 static bool exceeds(double ns, double other_ns, double factor, double count)
 {
-    return ns > factor * (other_ns + (NOISE_NS / fmax(count, 1)));
+    return ns > factor * (other_ns + (NOISE_NS / max_double(count, 1)));
 }
 
-static bool is_slower(const struct cpu_use *use, const struct cpu_use *other, double factor)
+static bool is_slower(const struct cpu_use *one, const struct cpu_use *other, double factor)
 {
-    return exceeds(request_ns_of(use), request_ns_of(other), factor, use->requests) ||
-           (other->start_ns > 0 && exceeds(use->start_ns, other->start_ns, factor, 1));
+    return exceeds(request_ns_of(one), request_ns_of(other), factor, one->requests) ||
+           (other->start_ns > 0 && exceeds(one->start_ns, other->start_ns, factor, 1));
 }
 
 static int64_t round_ns(double ns, int64_t most_ns)
 {
-    const double unit = ns >= 100 ? pow(10, floor(log10(ns)) - 1) : 1;
-    return min_i64(llround(ns / unit) * llround(unit), most_ns);
+    const int64_t whole_ns = (int64_t)min_double(ns, (double)most_ns);
+    int64_t unit = 1;
+    while (whole_ns >= 100 * unit) {
+        unit *= 10;
+    }
+    return min_i64((whole_ns + (unit / 2)) / unit * unit, most_ns);
 }
 
 /* A faster build keeps a baseline's lack of costs, which it would otherwise pay alone. */

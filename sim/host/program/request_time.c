@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The work is cut into windows of equal CPU time, and the window of the median request counts. So
- * the bursts of a compiler or a background job make no request dearer.
+ * the bursts of a compiler or a background job make no request more expensive.
  *
  * Example: a server needs 1 ms for each of 1,000 requests, and compiles for 2 s during the
  * first 50. The typical request takes 1 ms, and not 3 ms. */
