@@ -6,6 +6,7 @@ description: >
   over them. What is left of the old ones behind the new ones is found at the next start: entries of a term that is older
   than that of the entry before them.
 labels: {plant: log-not-truncated, check: raft.log-matching}
+system: {options: {groupCommit: false}}
 load:
   steady:
     workload: {recordCount: 20, readProportion: 0%, updateProportion: 100%}

@@ -7,6 +7,7 @@ description: >
   back from a partition with a higher term, and the next leader, which is libraft 0.15.0, gives it that entry of an older
   term and commits it by counting. Without the bug nothing is uncommitted by then.
 labels: {plant: wake-up-lost, check: raft.commit-current-term}
+system: {options: {groupCommit: false}}
 load:
   steady:
     duration: 3s

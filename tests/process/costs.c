@@ -170,6 +170,8 @@ static bool answer(int connection, long rounds)
             static const char get[] = "*2\r\n$3\r\nGET";
             end = stpcpy(end, strncmp(&input[i], get, strlen(get)) == 0 ? "$-1\r\n" : "+OK\r\n");
             count++;
+        } else if (strncmp(&input[i], "GET k", strlen("GET k")) == 0) {
+            end = stpcpy(end, "$-1\r\n");
         }
     }
     if (count > deepest) {

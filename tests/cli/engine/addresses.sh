@@ -25,7 +25,7 @@ done
 # Under valgrind or the dynamic linker, /proc/self/exe is not squall, so squall must not execute it again.
 expect 0 '^squall [0-9]' -- ld.so "$squall_path" --version
 expect 4 -- squall doctor pointers.yaml --set system.options.what=static
-expect 0 -- sh -c 'ulimit -v 4000000 && squall run pointers.yaml --out limited'
+expect 0 -- sh -c 'ulimit -v 4000000 && squall run pointers.yaml --set load.steady.workload.readProportion=100% --out limited'
 
 expect 0 -- squall run pointers.yaml --set system.options.what=memory --out memory
 plugin "$aligned" -o mapping.so -D_GNU_SOURCE "$root/tests/plugins/file_system.c"

@@ -56,7 +56,7 @@ cp "$json" first.json
 # A second command keeps the costs, and the printed command repeats the run exactly.
 expect_outcome 99 "$derived" -- squall run s.yaml --allow-processes "$heavy"
 expect 0 -- cmp <(jq '.outcomes[0].digest' first.json) <(jq '.outcomes[0].digest' "$json")
-expect 0 'digest matches the expected' -- bash -c "$(jq -r 'first(.. | strings | select(startswith("squall replay") and contains("--expect-hash")))' first.json)"
+expect 0 -- bash -c "$(jq -r 'first(.. | strings | select(startswith("squall replay") and contains("--expect-hash")))' first.json)"
 expect 0 'system.derivedCosts=' -- squall plan s.yaml --allow-processes "$heavy" --export make
 expect_outcome 0 "$derived | not" -- squall run s.yaml --allow-processes
 expect_outcome 0 "$derived | not" -- run "$heavy" --set 'accept=[ignored-cpu]'

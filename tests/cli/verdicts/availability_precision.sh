@@ -20,13 +20,13 @@ seeds: 1..400
 sweep: {availability.crews: [1, 2]}
 EOF
 scenario pairs.yaml <<'END'
-system: {model: raft, nodes: 3, options: {groupCommit: false}}
+system: {model: raft, nodes: 3}
 time: {warmup: 1s, limit: 6s}
 load: {steady: {rate: 50/s, arrivals: poisson}}
 network: {default: {transport: datagram}}
 client: {callers: 1, deadline: 1s, retry: {maxAttempts: 5, backoff: fixed, initialBackoff: 50ms}}
 faults: [{name: kill, kind: NodeChaos, action: kill, mode: one, selector: {role: leader}, at: 2s, duration: 2s}]
-sweep: {system.options.electionTimeout: [300ms, 1s], client.route: [random, leader]}
+sweep: {system.options.electionTimeout: [300ms, 1s], time.limit: [6s, 8s]}
 seeds: 1..3
 END
 cat >placement.yaml <<'END'
@@ -51,12 +51,12 @@ expect 0 -- squall report p1
 holds 'the report has the difference' grep -q 'writes,crews=1,crews=2' p1/report/data/differences.csv
 # Clients of the real code are compared as well, and sweeps over more than one thing along each of them.
 expect 0 '[0-9.e-]+ \+- [0-9.e+-]+ ' -- squall run pairs.yaml --out pairs
-sed -n 's/^ *DIFFERENCE *//p' "$log" | sed -E 's/electionTimeout=|route=//g; s/^(\S+ \S+) [a-z ]+ (\S+ \S+)$/\1, \2/' | sort >compared
+sed -n 's/^ *DIFFERENCE *//p' "$log" | sed -E 's/electionTimeout=|time.limit=//g; s/^(\S+ \S+) [a-z ]+ (\S+ \S+)$/\1, \2/' | sort >compared
 holds 'only configurations that differ in one value are compared' diff - compared <<'END'
-1s random, 1s leader
-300ms leader, 1s leader
-300ms random, 1s random
-300ms random, 300ms leader
+1s 6s, 1s 8s
+300ms 6s, 1s 6s
+300ms 6s, 300ms 8s
+300ms 8s, 1s 8s
 END
 expect 0 "$precise_digest" -- squall run crews.yaml -j4 --out p4
 expect_outcome 3 'is({runs: 0, missing: 800})' -- squall run crews.yaml -j2 --time-budget 0s --out p2
