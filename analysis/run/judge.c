@@ -481,10 +481,9 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     judge->evidence.final_error = end->final_error;
     judge->run.last_look = has_limit(end) || end->disks == NULL ? NULL : &last_look;
     judge->run.again = has_limit(end) ? NULL : end->again;
+    judge->run.has_lost_writes = false;
     for (uint32_t i = 0; i < judge->active_count; i++) {
         struct check *check = judge->active[i];
-        /* The counted writes come last, and add nothing to another check's failure. */
-        judge->run.has_lost_writes = end->has_lost_writes && judge_first_violation(judge) == NULL;
         if (check->ops->finish != NULL) {
             check->ops->finish(check);
         }
@@ -519,12 +518,27 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     if (is_late && !has_limit(end)) {
         result_add_metric(result, GOODPUT_RECOVERY_METRIC_LATE, late_count);
     }
-    if (spec->counts_writes && active_named(judge, SPEC_LOST_WRITES_CHECK)->is_violated) {
-        add_row(judge, active_named(judge, SPEC_LOST_WRITES_CHECK), result);
-    }
     if (counts_lost_writes(spec)) {
         add_row(judge, &(struct check){.name = FRESHNESS_LOST, .evidence = EVIDENCE_DURABILITY},
                 result);
+    }
+}
+
+/* They come last, and add nothing to another failure: reads also miss writes at a broken replica.
+ */
+static void finish_counted_writes(struct judge *judge, const struct judge_end *end,
+                                  struct run_result *result)
+{
+    if (!judge->run.spec->counts_writes) {
+        return;
+    }
+    struct check *check = active_named(judge, SPEC_LOST_WRITES_CHECK);
+    judge->run.has_lost_writes = end->has_lost_writes && judge_first_violation(judge) == NULL;
+    if (judge->run.has_lost_writes && check->ops == &check_no_lost_acked_write) {
+        check->ops->finish(check);
+    }
+    if (check->is_violated) {
+        add_row(judge, check, result);
     }
 }
 
@@ -569,9 +583,10 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
 {
     judge_recovery_time(judge, end->flows, result);
     finish_checks(judge, end, result);
-    count_writes(judge, result);
     add_implied_rows(judge, result);
     judge_replicas(judge, end, result);
+    finish_counted_writes(judge, end, result);
+    count_writes(judge, result);
     for (uint32_t i = 0; i < judge->violations.count; i++) {
         vec_append(&result->violations, vec_at(&judge->violations, i));
     }

@@ -6,6 +6,7 @@ labels: {form: healthy}
 time: {limit: 24s}
 system:
   nodes: 3
+  faultModel: {mayLoseWrites: true}
   options:
     environment: {REPLICAS: 0}
 load:

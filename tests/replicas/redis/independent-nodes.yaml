@@ -5,6 +5,7 @@ summary: Each node is a cache of its own, so the nodes hold different data
 labels: {form: healthy}
 system:
   nodes: 3
+  faultModel: {mayLoseWrites: true}
   options:
     command: [redis-server, redis.conf]
 client: {route: random}
