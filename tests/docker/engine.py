@@ -107,7 +107,7 @@ def serve(tools: Path, state: Path, command: list[str]) -> int:
     socket, runtime = state / 'docker.sock', state / 'containerd.sock'
     for name in [name for name in os.environ if name.startswith(('DOCKER_', 'COMPOSE_'))]:
         del os.environ[name]
-    os.environ.update(PATH=f'{tools}/usr/sbin:{tools}/usr/bin:{tools}/conda/bin:/usr/sbin:/usr/bin',
+    os.environ.update(PATH=f'{tools}/usr/sbin:{tools}/usr/bin:{tools}/conda/bin:{os.environ["PATH"]}:/usr/sbin',
                       LD_LIBRARY_PATH=str(libraries), XTABLES_LIBDIR=str(libraries / 'xtables'),
                       DOCKER_HOST=f'unix://{socket}', DOCKER_CONFIG=str(state), ENGINE_CGROUP=f'/{state.name}')
     unused = ['io.containerd.grpc.v1.cri', 'io.containerd.internal.v1.opt']  # they write outside of `state`

@@ -57,6 +57,11 @@ services:
     image: box
     cap_add: [SYS_NICE, NET_ADMIN]
     command: [basics; fact raise-priority probe nice -5]
+  dropped:
+    image: box
+    cap_drop: [ALL]
+    cap_add: [SETUID]
+    command: [fact capabilities status CapEff; fact bounding-capabilities status CapBnd; fact give-away chown 1 /tmp]
 
 networks:
   default: {driver: bridge, driver_opts: {com.docker.network.driver.mtu: 1400}, attachable: true, labels: [a=b]}
