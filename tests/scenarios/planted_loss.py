@@ -77,7 +77,7 @@ def test(lab, search):
 
 def main():
     with tempfile.TemporaryDirectory() as directory:
-        lab = Lab(os.path.abspath(sys.argv[1]), directory)
+        lab = Lab(os.path.abspath(sys.argv[1]), Path(directory))
         if re.search('^process ', lab.call('list', 'models').stdout, re.M):
             test(lab, sys.argv[2])
         else:
