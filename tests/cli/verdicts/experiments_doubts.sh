@@ -10,7 +10,8 @@ ${CC:-cc} -o helper helper.c || exit 2
 sed -i 's/, host: .*/}/' no-cpu-cost.yaml
 expect 0 -- squall map no-cpu-cost.yaml --allow-processes --load 10/s --trigger 1s
 sed 's|protocol: client.*]|protocol: http, port: 8080, command: [./helper, http, 0, 2], cpuQuota: 1ms|' no-cpu-cost.yaml >busy.yaml
-expect_outcome 3 '.claims[.answer.claim].topic == "ignored-cpu"' -- squall run busy.yaml --allow-processes
+expect_outcome 3 '.claims[.answer.claim].topic == "ignored-cpu"' -- squall run busy.yaml --allow-processes \
+    --set system.options.cpuPerRequest=1us
 replays_doubt ignored-cpu
 
 # experiment COMMAND [OPTION...]
