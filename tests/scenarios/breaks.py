@@ -230,8 +230,8 @@ def judge(name, title, result, wanted):
 
 
 def run_control(lab, name, scenario):
-    """Returns the facts, or None if a server is missing. Of a fault mix, it takes a seed that restarts a node,
-    and that finds no bug of the real server. Without checks, a server that stays unavailable gives UNKNOWN."""
+    """Returns the facts, or None if a server is missing. Of a fault mix, it takes a seed that finds no bug of the
+    real server or library, and that restarts a server. Without checks, one that stays unavailable gives UNKNOWN."""
     control = without_criteria(copy.deepcopy(scenario))
     is_long = bool(servers_of(scenario)) and 'estimator' in scenario.get('availability', {})
     if is_long:  # the episodes of an estimate take minutes, so a broken form gives the facts
@@ -243,8 +243,8 @@ def run_control(lab, name, scenario):
             return None
         assert result[0] in VERDICTS | {0}, result[1]
         facts = lab.facts(scenario)
-        is_usable = facts['has_restart'] and result[0] == 0
-        if is_usable or not servers_of(scenario) or not has_fault_mix(scenario):
+        is_usable = result[0] == 0 and (facts['has_restart'] or not servers_of(scenario))
+        if is_usable or not has_fault_mix(scenario):
             break
     if not is_long:
         judge(name, 'control', result, {0})
