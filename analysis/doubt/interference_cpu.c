@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Decides whether the programs' uncharged CPU time (sim/spec/computation.h) could have changed a
- * verdict. The stored delays are turned into lost requests, latency and downtime, which are added
- * to the observed value of each threshold. Any request may pass through every group, so the delays
- * of the groups add up. Locks that squall cannot see, and results that threads see too early, are
- * evaluated in the same way. */
+ * Three kinds of delay are missing from a run: CPU time that no cost covers
+ * (sim/spec/computation.h), locks that squall cannot see, and results that threads see too early.
+ * One rule doubts the passed verdicts that such a delay could change. */
 #include "analysis/doubt/interference.h"
 
 #include "analysis/figures/threshold_data.h"
@@ -21,135 +19,41 @@
 #include <math.h>
 
 #define PEAK_OF_RECOVERY_TEST ((double)COMPUTATION_FULL / VERDICT_CPU_HEADROOM_RECOVERY_TEST)
-#define PEAK_OF_RECOVERY      ((double)COMPUTATION_FULL / VERDICT_CPU_HEADROOM)
+#define PEAK_OF_RECOVERY      ((double)COMPUTATION_FULL)
 
-/* One run, with the figures of its groups together. */
-struct sample {
-    int64_t id;
-    double offered;
-    double measured_ns;
-    double recovery_ns; /* NaN: it has none */
-    double latency_ns;  /* the median */
-    bool has_failures;
-    bool has_retries;
-    double values[COMPUTATION_FIGURES][COMPUTATION_LEVELS];
-};
-
-/* What the computation would have done to the runs of a cell. */
-struct harm {
-    bool has_accepted; /* the groups that the scenario accepts are included */
-    double timeout_ns; /* the shortest one of the loads */
-    double users;      /* of the closed loads; infinite if a load is open */
-    struct sample run; /* that is being read */
-    /* The group with the largest single figure: */
-    const char *group;
-    const char *seed;
-    double group_ns;
-    /* Sums over the runs: */
-    double runs;
-    double offered;
-    double measured_ns;
-    double lost;                        /* requests */
-    double down_ns;                     /* in availability windows */
-    double service_ns;                  /* the mean computation per request */
-    double wait_ns;                     /* the mean queue */
-    double delayed[COMPUTATION_LEVELS]; /* the share of requests that wait longer than the level */
-    /* Maxima over the runs: */
-    double lost_share;
-    double delay_ns;
+/* What the runs of a cell lack. */
+struct delay {
+    double mean_ns;   /* per request */
+    double spread_ns; /* the part of that mean whose distribution is unknown */
+    double longest_ns;
     double start_ns;
-    double retried_start_ns;
-    double late_ns; /* the time in which requests would fail */
+    double stalled;  /* the share of the requests that may wait for `longest_ns` */
+    double lost;     /* the share that may fail */
+    double lost_max; /* the same in the worst run */
+    double down;     /* the share of the time that may be unavailable */
+    double late_ns;  /* the time in which requests may fail */
     double recovered_ns;
     double peak;
 };
 
-/* ------------------------------------------------------------------------------------- one run */
-
-/* Interpolates a figure that has levels. It reaches 0 at `most_ns`. */
-static double beyond(const double *levels, double most_ns, double delay_ns)
+static double shortest_timeout_ns(const struct run_spec *spec)
 {
-    uint32_t level = 0;
-    while (level + 1 < COMPUTATION_LEVELS && (double)computation_level_ns(level + 1) <= delay_ns) {
-        level++;
+    double ns = (double)spec->limit_ns;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        ns = fmin(ns, (double)spec->loads[i].client.timeout_ns);
     }
-    const double low_ns = (double)computation_level_ns(level);
-    if (delay_ns >= most_ns || delay_ns <= low_ns) {
-        return delay_ns >= most_ns ? 0 : levels[level];
-    }
-    const double next = level + 1 < COMPUTATION_LEVELS ? levels[level + 1] : 0;
-    const double part = (delay_ns - low_ns) / (fmin(2 * low_ns, most_ns) - low_ns);
-    return levels[level] + ((next - levels[level]) * fmin(part, 1));
+    return ns;
 }
 
-/* The share of the run's requests that would take longer by more than this. */
-static double delayed_share(const struct sample *run, double delay_ns)
+/* Infinite if a load is open. */
+static double users_of(const struct run_spec *spec)
 {
-    const double late_ns =
-        beyond(run->values[COMPUTATION_LATE], run->values[COMPUTATION_DELAY_MAX][0], delay_ns);
-    const double jobs =
-        beyond(run->values[COMPUTATION_JOBS], run->values[COMPUTATION_JOB_MAX][0], delay_ns);
-    return fmin((late_ns / run->measured_ns) + (run->offered > 0 ? jobs / run->offered : 0), 1);
-}
-
-static void add_latency(struct harm *harm, const struct sample *run, double service_ns)
-{
-    const double start_ns = run->has_retries ? run->values[COMPUTATION_START_MAX][0] : 0;
-    const double down = fmin(run->values[COMPUTATION_DOWN][0] / run->measured_ns, 1);
-    const double most_ns =
-        fmax(run->values[COMPUTATION_DELAY_MAX][0], run->values[COMPUTATION_JOB_MAX][0]);
-    for (uint32_t i = 0; i < COMPUTATION_LEVELS; i++) {
-        const double level_ns = (double)computation_level_ns(i);
-        const double middle_ns = (level_ns + fmin(2 * level_ns, most_ns)) / 2;
-        harm->delayed[i] += delayed_share(run, level_ns) + (level_ns < start_ns ? down : 0);
-        harm->wait_ns += fmax(2 * (middle_ns - level_ns), 0) / run->measured_ns *
-                         beyond(run->values[COMPUTATION_LATE], most_ns, middle_ns);
+    double users = spec->load_count > 0 ? 0 : (double)INFINITY;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        users += load->executor == SPEC_CONSTANT_VUS ? load->vus : (double)INFINITY;
     }
-    harm->wait_ns += down * start_ns / 2;
-    harm->service_ns += service_ns;
-    harm->delay_ns = fmax(harm->delay_ns, most_ns);
-    harm->retried_start_ns = fmax(harm->retried_start_ns, start_ns);
-}
-
-static void end_run(const struct run_spec *spec, struct harm *harm)
-{
-    struct sample *run = &harm->run;
-    const double job_ns = run->values[COMPUTATION_JOB_MAX][0];
-    const double each_ns = run->offered > 0 ? run->values[COMPUTATION_WORK][0] / run->offered : 0;
-    double *delay_ns = &run->values[COMPUTATION_DELAY_MAX][0];
-    if (isfinite(harm->users)) { /* they wait for their responses, which bounds the queue */
-        *delay_ns = fmin(*delay_ns, (harm->users * each_ns) + job_ns);
-    }
-    const double down_ns = run->values[COMPUTATION_DOWN][0];
-    const double slack_ns = fmax(harm->timeout_ns - run->latency_ns, harm->timeout_ns / 10);
-    const double share = fmin(delayed_share(run, slack_ns) + (down_ns / run->measured_ns), 1);
-    const double lost = floor(share * run->offered);
-    const double slow_ns = (double)spec->availability.p99_max_ns - run->latency_ns;
-    const double slow = delayed_share(run, fmin(slack_ns, slow_ns));
-    const double late_ns = (delayed_share(run, slack_ns) * run->measured_ns) + down_ns;
-    add_latency(harm, run, fmin(each_ns, fmax(*delay_ns, job_ns)));
-    harm->runs++;
-    harm->offered += run->offered;
-    harm->measured_ns += run->measured_ns;
-    harm->lost += lost;
-    harm->lost_share = fmax(harm->lost_share, run->offered > 0 ? lost / run->offered : share);
-    harm->down_ns += lost > 0 ? down_ns : 0;
-    if (slow * run->offered >= 1) {
-        harm->down_ns += (slow * run->measured_ns) + (double)spec->availability.window_ns;
-    }
-    harm->start_ns = fmax(harm->start_ns, run->values[COMPUTATION_START_MAX][0]);
-    harm->late_ns = fmax(harm->late_ns, late_ns);
-    if (late_ns > 0) {
-        harm->recovered_ns = fmax(harm->recovered_ns, run->recovery_ns + late_ns);
-    }
-    harm->peak = fmax(harm->peak, run->values[COMPUTATION_PEAK][0]);
-}
-
-/* Does a slower restart of the group cost requests? Other nodes or retries may hide it. */
-static bool is_missed(const struct harm *harm, const struct spec_group *group, double ns)
-{
-    const struct sample *run = &harm->run;
-    return run->has_failures || (group->count == 1 && (!run->has_retries || ns > harm->timeout_ns));
+    return users;
 }
 
 /* Without a load, the programs may be their own clients. */
@@ -174,161 +78,71 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
     return is_reached || index == spec->group_count; /* it is a part of a cluster */
 }
 
-/* run, seed, offered, ok, attempts, measured_ns, recovery_ns, median latency, group, figure, level,
- * value, whether the group is in a hop */
-static void take_figure(struct judging *judging, struct harm *harm, const struct query_rows *row)
-{
-    const struct results_value *values = row->values;
-    const struct run_spec *spec = judging->asked->cells[row->cell].spec;
-    const struct spec_group *group = spec_find_part(spec, values[8].text);
-    const bool is_accepted =
-        judging_accepts(judging, row->cell, INTERFERENCE_IGNORED_CPU, values[8].text);
-    const double value = (double)values[11].integer;
-    const uint64_t level = (uint64_t)values[10].integer;
-    enum computation_figure figure = 0;
-    while (figure < COMPUTATION_FIGURES &&
-           strcmp(computation_figure_name(figure), values[9].text) != 0) {
-        figure++;
-    }
-    if (harm->run.id != values[0].integer) {
-        if (harm->run.id != 0) {
-            end_run(spec, harm);
-        }
-        const int64_t measured_ns =
-            values[5].integer > 0 ? values[5].integer : spec->limit_ns - spec->warmup_ns;
-        harm->run = (struct sample){
-            .id = values[0].integer,
-            .offered = (double)values[2].integer,
-            .measured_ns = fmax((double)measured_ns, 1),
-            .recovery_ns = values[6].type == RESULTS_NULL ? (double)NAN : (double)values[6].integer,
-            .latency_ns = (double)values[7].integer,
-            .has_failures = (values[3].integer < values[2].integer),
-            .has_retries = (values[4].integer > values[2].integer)};
-    }
-    if (group == NULL || figure == COMPUTATION_FIGURES || level >= COMPUTATION_LEVELS ||
-        !interference_is_reachable(spec, group, values[12].integer != 0) ||
-        (is_accepted && !harm->has_accepted) ||
-        (figure == COMPUTATION_DOWN && !is_missed(harm, group, value))) {
-        return;
-    }
-    double *sum = &harm->run.values[figure][level];
-    *sum = figure == COMPUTATION_PEAK ? fmax(*sum, value) : *sum + value;
-    const bool is_cause = figure == COMPUTATION_CPU && is_accepted == harm->has_accepted;
-    if (is_cause && (harm->group == NULL || value > harm->group_ns)) {
-        harm->group = group->name;
-        harm->group_ns = value;
-        harm->seed = query_text(judging->query, values[1].text);
-    }
-}
-
-static void read_loads(const struct run_spec *spec, struct harm *harm)
-{
-    harm->timeout_ns = (double)spec->limit_ns;
-    harm->users = spec->load_count > 0 ? 0 : (double)INFINITY;
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        const struct spec_load *load = &spec->loads[i];
-        harm->timeout_ns = fmin(harm->timeout_ns, (double)load->client.timeout_ns);
-        harm->users += load->executor == SPEC_CONSTANT_VUS ? load->vus : (double)INFINITY;
-    }
-}
-
-static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
-{
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
-    read_loads(spec, harm);
-    struct query_rows row =
-        query_select(judging->query, cell,
-                     "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
-                     "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
-                     "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
-                     "c.level, c.value, " INTERFERENCE_SQL_IS_IN_HOP
-                     " FROM run r CROSS JOIN computation c USING(run_id) WHERE "
-                     "r.cell_id=?1 ORDER BY r.seed");
-    while (query_next(&row)) {
-        take_figure(judging, harm, &row);
-    }
-    if (harm->run.id != 0) {
-        end_run(spec, harm);
-    }
-}
-
 /* ------------------------------------------------------------------------------------ verdicts */
 
-static double added_latency_ns(const struct harm *harm, const struct threshold *limit)
+/* Markov's inequality bounds the tail of an unknown distribution. */
+static double added_latency_ns(const struct delay *delay, const struct threshold *limit)
 {
-    const double service_ns = harm->service_ns / harm->runs;
-    const double most_ns = fmax(harm->delay_ns, harm->retried_start_ns);
-    if (limit->aggregation == THRESHOLD_MAX) {
-        return most_ns;
+    const enum threshold_aggregation kind = limit->aggregation;
+    if (kind != THRESHOLD_MED && kind != THRESHOLD_PERCENTILE && kind != THRESHOLD_MAX) {
+        return kind == THRESHOLD_MIN ? 0
+                                     : delay->mean_ns + (delay->stalled * delay->longest_ns / 2);
     }
-    if (limit->aggregation != THRESHOLD_MED && limit->aggregation != THRESHOLD_PERCENTILE) {
-        return limit->aggregation == THRESHOLD_MIN ? 0 : service_ns + (harm->wait_ns / harm->runs);
-    }
-    const double tail =
-        limit->aggregation == THRESHOLD_MED ? 0.5 : 1 - (limit->percentile_milli / 100000.0);
-    uint32_t level = 0;
-    while (level + 1 < COMPUTATION_LEVELS && harm->delayed[level] / harm->runs > tail) {
-        level++;
-    }
-    if (level == 0) {
-        return service_ns;
-    }
-    const double low_ns = (double)computation_level_ns(level - 1);
-    const double above = harm->delayed[level - 1] - (tail * harm->runs);
-    const double part = fmin(above / (harm->delayed[level - 1] - harm->delayed[level]), 1);
-    return fmax(service_ns, low_ns + ((fmin(2 * low_ns, most_ns) - low_ns) * part));
+    const double tail = kind == THRESHOLD_MED ? 0.5 : 1 - (limit->percentile_milli / 100000.0);
+    return kind == THRESHOLD_MAX || delay->stalled > tail
+               ? delay->longest_ns
+               : fmax(delay->mean_ns, fmin(delay->longest_ns, delay->spread_ns / tail));
 }
 
 /* The value that the threshold could have had. */
-static double worsened(const struct harm *harm, const struct threshold *limit, double value)
+static double worsened(const struct delay *delay, const struct threshold *limit, double value,
+                       double users, double requests)
 {
-    const double lost = harm->offered > 0 ? harm->lost / harm->offered : harm->lost_share;
-    const enum threshold_metric metric = limit->metric;
-    if (metric == THRESHOLD_LATENCY) {
-        return value + added_latency_ns(harm, limit);
+    const bool is_rate = limit->aggregation == THRESHOLD_RATE;
+    switch (limit->metric) {
+    case THRESHOLD_LATENCY:
+        return value + added_latency_ns(delay, limit);
+    case THRESHOLD_OUTAGE:
+        return value + fmax(delay->longest_ns, delay->start_ns);
+    case THRESHOLD_RECOVERY:
+        return delay->peak >= PEAK_OF_RECOVERY ? (is_rate ? 0 : (double)INFINITY)
+                                               : value + (is_rate ? 0 : delay->late_ns);
+    case THRESHOLD_METASTABLE:
+        return delay->peak >= PEAK_OF_RECOVERY_TEST ? 1 : value;
+    case THRESHOLD_AVAILABILITY:
+        return fmax(value - delay->down, 0);
+    case THRESHOLD_GOODPUT: /* by Little's law, a closed load slows down */
+        return value * fmax(1 - delay->lost, 0) /
+               (isfinite(users) && users > 0 ? fmax(1 + (delay->mean_ns / NS_PER_S * value / users),
+                                                    delay->peak / COMPUTATION_FULL)
+                                             : 1);
+    case THRESHOLD_FAILURES:
+    case THRESHOLD_ABANDONED:
+    case THRESHOLD_AMPLIFICATION:
+        return value + (delay->lost * (limit->aggregation == THRESHOLD_COUNT ? requests : 1));
+    case THRESHOLD_SUCCESS:
+    case THRESHOLD_YIELD:
+    case THRESHOLD_USER_UPTIME:
+    case THRESHOLD_MCR:
+    case THRESHOLD_WORST_SHARD:
+        return fmax(value - (limit->aggregation == THRESHOLD_MIN ? delay->lost_max : delay->lost),
+                    0);
+    default:
+        return value;
     }
-    if (metric == THRESHOLD_OUTAGE) {
-        return value + fmax(harm->delay_ns, harm->start_ns);
-    }
-    if (metric == THRESHOLD_RECOVERY) {
-        const bool is_rate = limit->aggregation == THRESHOLD_RATE;
-        return harm->peak >= PEAK_OF_RECOVERY ? (is_rate ? 0 : (double)INFINITY)
-                                              : value + (is_rate ? 0 : harm->late_ns);
-    }
-    if (metric == THRESHOLD_METASTABLE) {
-        return harm->peak >= PEAK_OF_RECOVERY_TEST ? 1 : value;
-    }
-    if (metric == THRESHOLD_AVAILABILITY) {
-        return fmax(value - (harm->down_ns / harm->measured_ns), 0);
-    }
-    if (metric == THRESHOLD_GOODPUT) { /* by Little's law, a closed load slows down */
-        const double added_s = (harm->service_ns / harm->runs) / NS_PER_S;
-        const double busiest = harm->peak / COMPUTATION_FULL;
-        const double slowdown = isfinite(harm->users) && harm->users > 0
-                                    ? fmax(1 + (added_s * value / harm->users), busiest)
-                                    : 1;
-        return value * (1 - lost) / slowdown;
-    }
-    if (metric == THRESHOLD_FAILURES || metric == THRESHOLD_ABANDONED ||
-        metric == THRESHOLD_AMPLIFICATION) {
-        return value + (limit->aggregation == THRESHOLD_COUNT ? harm->lost / harm->runs : lost);
-    }
-    const bool is_success = metric == THRESHOLD_SUCCESS || metric == THRESHOLD_YIELD ||
-                            metric == THRESHOLD_USER_UPTIME || metric == THRESHOLD_MCR ||
-                            metric == THRESHOLD_WORST_SHARD;
-    const double share = limit->aggregation == THRESHOLD_MIN ? harm->lost_share : lost;
-    return is_success ? fmax(value - share, 0) : value;
 }
 
-/* Names a passed verdict that the harm could have changed; NULL: there is none. */
-static const char *doubted_by(struct judging *judging, uint32_t cell, const struct harm *harm)
+/* Names a passed verdict that the delay could have changed; NULL: there is none. */
+static const char *doubted_by(struct judging *judging, uint32_t cell, const struct delay *delay)
 {
     const struct asked_cell *asked = &judging->asked->cells[cell];
     const struct run_spec *spec = asked->spec;
     struct arena *arena = &judging->outcome->arena;
+    const struct outcome_cell *totals = &judging->outcome->cells[cell];
+    const double requests = (double)totals->offered / fmax((double)totals->runs, 1);
     const char *test = interference_doubted_recovery_test(judging, cell);
-    if (test != NULL && (harm->peak >= PEAK_OF_RECOVERY_TEST ||
-                         harm->late_ns > (double)spec->metastability.within_ns)) {
+    if (test != NULL && (delay->peak >= PEAK_OF_RECOVERY_TEST ||
+                         delay->late_ns > (double)spec->metastability.within_ns)) {
         return test;
     }
     for (uint32_t i = 0; i < spec->check_count && !expects_violations(asked); i++) {
@@ -336,12 +150,12 @@ static const char *doubted_by(struct judging *judging, uint32_t cell, const stru
         const struct check_row *row = figures_check(judging->figures, cell, check->name);
         /* One busy second after a restart cannot overload the light loads of an outage test. */
         const bool may_overload = spec_is_outage_check(spec, check)
-                                      ? harm->late_ns > (double)check->within_ns
-                                      : harm->peak >= PEAK_OF_RECOVERY;
+                                      ? delay->late_ns > (double)check->within_ns
+                                      : delay->peak >= PEAK_OF_RECOVERY;
         /* A slower start would move an automatic deadline. */
         const bool is_fixed = !spec_is_outage_check(spec, check) || !spec->outage->is_automatic;
         if (check->word == SPEC_EVENTUALLY && row != NULL && row->violated == 0 &&
-            (may_overload || (is_fixed && harm->recovered_ns > (double)check->within_ns))) {
+            (may_overload || (is_fixed && delay->recovered_ns > (double)check->within_ns))) {
             return arena_printf(arena, "the check '%s'", check->name);
         }
     }
@@ -350,48 +164,141 @@ static const char *doubted_by(struct judging *judging, uint32_t cell, const stru
         const struct outcome_claim *claim =
             interference_passed_threshold(judging, cell, &spec->thresholds[i]);
         if (claim != NULL && !limit->is_difference && threshold_holds(limit, claim->value) &&
-            !threshold_holds(limit, worsened(harm, limit, claim->value))) {
+            !threshold_holds(limit,
+                             worsened(delay, limit, claim->value, users_of(spec), requests))) {
             return arena_printf(arena, "the threshold '%s'", claim->name);
         }
     }
     return NULL;
 }
 
-/* False: there is no claim. */
-static bool claim_harm(struct judging *judging, uint32_t cell, bool has_accepted)
+/* ---------------------------------------------------------------------------- uncharged CPU time
+ */
+
+enum column {
+    SEED,
+    GROUP,
+    IN_HOP,
+    OFFERED,
+    OK,
+    ATTEMPTS,
+    MEASURED,
+    RECOVERY,
+    MEDIAN,
+    CPU,
+    WORK,
+    JOB_MAX,
+    DELAY_MAX,
+    START_MAX,
+    DOWN,
+    PEAK,
+    LATE,
+    JOBS,
+    COLUMNS
+};
+
+#define FIGURE(name, level) ", total(c.value*(c.figure='" name "' AND c.level=" level "))"
+
+/* Adds one group in one run. Any request may pass through every group, so their shares add up. */
+static void add_group(struct delay *delay, const struct run_spec *spec,
+                      const struct spec_group *group, const double *own, double runs)
 {
-    struct harm harm = {.has_accepted = has_accepted};
-    load_harm(judging, cell, &harm);
-    const char *doubted = harm.group != NULL ? doubted_by(judging, cell, &harm) : NULL;
-    if (doubted == NULL) {
-        return false;
+    const double measured_ns =
+        own[MEASURED] > 0 ? own[MEASURED] : fmax((double)(spec->limit_ns - spec->warmup_ns), 1);
+    const double offered = own[OFFERED] > 0 ? own[OFFERED] : (double)INFINITY;
+    const double timeout_ns = shortest_timeout_ns(spec);
+    const double users = users_of(spec); /* they wait for their responses, which bounds the queue */
+    const double mean_ns = own[WORK] / offered;
+    const double queue_ns =
+        isfinite(users) ? fmin(own[DELAY_MAX], (users * mean_ns) + own[JOB_MAX]) : own[DELAY_MAX];
+    const double longest_ns = fmax(queue_ns, own[JOB_MAX]);
+    const double stalled = fmin((own[LATE] / measured_ns) + (own[JOBS] / offered), 1);
+    /* Other nodes or retries may hide a slower restart. */
+    const bool has_retries = own[ATTEMPTS] > own[OFFERED];
+    const bool is_missed =
+        own[OK] < own[OFFERED] || (group->count == 1 && (!has_retries || own[DOWN] > timeout_ns));
+    const double refused = is_missed ? own[DOWN] / measured_ns : 0;
+    const double slack_ns = fmax(timeout_ns - own[MEDIAN], timeout_ns / 10);
+    const double late = fmin(refused + (longest_ns > slack_ns ? stalled : 0), 1);
+    const double lost = late * offered >= 1 ? late : 0;
+    const bool is_slow =
+        stalled * offered >= 1 &&
+        longest_ns > fmin(slack_ns, (double)spec->availability.p99_max_ns - own[MEDIAN]);
+    delay->mean_ns += fmin(mean_ns, longest_ns) / runs;
+    delay->longest_ns = fmax(delay->longest_ns, fmax(longest_ns, has_retries ? own[START_MAX] : 0));
+    delay->start_ns = fmax(delay->start_ns, own[START_MAX]);
+    delay->stalled += (stalled + (has_retries ? refused : 0)) / runs;
+    delay->lost += lost / runs;
+    delay->lost_max = fmax(delay->lost_max, lost);
+    delay->down +=
+        ((lost > 0 ? refused : 0) +
+         (is_slow ? stalled + ((double)spec->availability.window_ns / measured_ns) : 0)) /
+        runs;
+    delay->late_ns = fmax(delay->late_ns, late * measured_ns);
+    delay->recovered_ns =
+        fmax(delay->recovered_ns, late > 0 ? own[RECOVERY] + (late * measured_ns) : 0);
+    delay->peak = fmax(delay->peak, own[PEAK]);
+}
+
+/* `has_accepted` includes the groups that the scenario accepts. False: there is no claim. */
+static bool claim_uncharged(struct judging *judging, uint32_t cell, bool has_accepted)
+{
+    static_assert(COMPUTATION_STALL_LEVEL == 8);
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    struct delay delay = {};
+    struct interference found = {.kind = INTERFERENCE_IGNORED_CPU};
+    double most_ns = 0;
+    struct query_rows row = query_select(
+        judging->query, cell,
+        "SELECT r.seed, c.group_name, " INTERFERENCE_SQL_IS_IN_HOP ", r.offered, r.ok, r.attempts, "
+        "r.measured_ns, r.recovery_ns, (SELECT total(value) FROM metric m WHERE m.run_id=r.run_id "
+        "AND m.name='latency_p50_ns')"                                                 //
+        FIGURE("cpu_ns", "0") FIGURE("work_ns", "0") FIGURE("job_ns_max", "0")         //
+        FIGURE("delay_ns_max", "0") FIGURE("start_ns_max", "0") FIGURE("down_ns", "0") //
+        FIGURE("peak_millionths", "0") FIGURE("late_ns", "8") FIGURE("jobs", "8")      //
+        " FROM run r CROSS JOIN computation c USING(run_id) WHERE r.cell_id=?1 GROUP BY 1, 2");
+    while (query_next(&row)) {
+        const struct spec_group *group = spec_find_part(spec, row.values[GROUP].text);
+        const bool is_accepted =
+            judging_accepts(judging, cell, INTERFERENCE_IGNORED_CPU, row.values[GROUP].text);
+        if (group == nullptr || (is_accepted && !has_accepted) ||
+            !interference_is_reachable(spec, group, row.values[IN_HOP].integer != 0)) {
+            continue;
+        }
+        double own[COLUMNS] = {};
+        for (enum column i = OFFERED; i < COLUMNS; i++) {
+            own[i] = row.values[i].real;
+        }
+        add_group(&delay, spec, group, own, fmax((double)judging->outcome->cells[cell].runs, 1));
+        if (is_accepted == has_accepted && (found.subject == nullptr || own[CPU] > most_ns)) {
+            found.subject = group->name;
+            found.seed = query_text(judging->query, row.values[SEED].text);
+            most_ns = own[CPU];
+        }
     }
-    const char *text =
-        arena_printf(&judging->outcome->arena, "%s used %.2f s of CPU time in a run without a cost",
-                     judging_group(judging, harm.group), harm.group_ns / NS_PER_S);
-    judging_interference(judging, cell,
-                         &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
-                                                .subject = harm.group,
-                                                .text = text,
-                                                .seed = harm.seed,
-                                                .doubted = doubted});
-    return true;
+    found.doubted = found.subject != nullptr ? doubted_by(judging, cell, &delay) : nullptr;
+    if (found.doubted != nullptr) {
+        found.text = arena_printf(&judging->outcome->arena,
+                                  "%s used %.2f s of CPU time in a run without a cost",
+                                  judging_group(judging, found.subject), most_ns / NS_PER_S);
+        judging_interference(judging, cell, &found);
+    }
+    return found.doubted != nullptr;
 }
 
 /* A failed probe can change any verdict. Closed loads would slow down instead of building a queue,
  * so with them only starts count. False: there is no claim. */
 static bool claim_probes(struct judging *judging, uint32_t cell)
 {
-    struct harm loads = {.users = 0};
+    const bool is_closed = isfinite(users_of(judging->asked->cells[cell].spec));
     bool has_claim = false;
-    read_loads(judging->asked->cells[cell].spec, &loads);
-    struct query_rows row = query_select(
-        judging->query, cell,
-        "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN computation "
-        "c USING(run_id) WHERE r.cell_id=?1 AND c.figure IN ('%s', '%s') AND "
-        "c.value>%d GROUP BY 1 ORDER BY 1",
-        computation_figure_name(COMPUTATION_FIRST_PROBE),
-        isfinite(loads.users) ? "" : computation_figure_name(COMPUTATION_PROBE), COMPUTATION_FULL);
+    struct query_rows row =
+        query_select(judging->query, cell,
+                     "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN computation "
+                     "c USING(run_id) WHERE r.cell_id=?1 AND c.figure IN ('%s', '%s') AND "
+                     "c.value>%d GROUP BY 1 ORDER BY 1",
+                     computation_figure_name(COMPUTATION_FIRST_PROBE),
+                     is_closed ? "" : computation_figure_name(COMPUTATION_PROBE), COMPUTATION_FULL);
     while (query_next(&row)) {
         const char *group = row.values[0].text;
         if (judging_accepts(judging, row.cell, INTERFERENCE_IGNORED_CPU, group)) {
@@ -416,34 +323,14 @@ static bool claim_probes(struct judging *judging, uint32_t cell)
     return has_claim;
 }
 
-/* A long delay can lose any number of requests. Shorter ones only add latency, and Markov's
- * inequality bounds the share of the requests that each length affects. */
-static void add_delay_harm(struct harm *harm, double mean_ns)
-{
-    harm->runs = harm->measured_ns = 1;
-    harm->service_ns = mean_ns;
-    for (uint32_t i = 0; (double)computation_level_ns(i) < harm->delay_ns && i < COMPUTATION_LEVELS;
-         i++) {
-        harm->delayed[i] = fmin(mean_ns / (double)computation_level_ns(i), 1);
-    }
-    if (harm->delay_ns >= fmin((double)VERDICT_SATURATED_LOCK_NS, harm->timeout_ns / 2)) {
-        harm->offered = harm->lost = (double)INT64_MAX;
-        harm->lost_share = harm->down_ns = 1;
-        harm->late_ns = harm->delay_ns;
-        harm->peak = COMPUTATION_FULL;
-    }
-}
+/* ---------------------------------------------------------------------- locks and early results */
 
 const char *interference_doubted_by_loss(struct judging *judging, uint32_t cell, int64_t requests)
 {
     const struct outcome_cell *totals = &judging->outcome->cells[cell];
-    struct harm harm = {.runs = (double)totals->runs,
-                        .measured_ns = 1,
-                        .offered = (double)totals->offered,
-                        .lost = (double)requests};
-    harm.lost_share = fmin(harm.lost * harm.runs / fmax(harm.offered, 1), 1);
-    read_loads(judging->asked->cells[cell].spec, &harm);
-    return doubted_by(judging, cell, &harm);
+    const double lost = (double)requests / fmax((double)totals->offered, 1);
+    return doubted_by(judging, cell,
+                      &(struct delay){.lost = lost, .lost_max = lost * (double)totals->runs});
 }
 
 /* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop, and the
@@ -454,19 +341,24 @@ static void take_delay(struct judging *judging, enum interference_kind kind,
     const struct results_value *values = row->values;
     const struct run_spec *spec = judging->asked->cells[row->cell].spec;
     const struct spec_group *group = spec_find_part(spec, values[1].text);
-    struct harm harm = {.delay_ns = (double)values[2].integer};
+    struct delay delay = {values[4].real, values[4].real, .longest_ns = (double)values[2].integer};
     if (group == NULL || !interference_is_reachable(spec, group, values[5].integer != 0)) {
         return;
     }
-    read_loads(spec, &harm);
-    add_delay_harm(&harm, values[4].real);
-    const char *doubted = doubted_by(judging, row->cell, &harm);
+    /* A long delay can lose any number of requests. Shorter ones only add latency. */
+    if (delay.longest_ns >=
+        fmin((double)VERDICT_SATURATED_LOCK_NS, shortest_timeout_ns(spec) / 2)) {
+        delay.lost = delay.lost_max = delay.down = 1;
+        delay.late_ns = delay.longest_ns;
+        delay.peak = COMPUTATION_FULL;
+    }
+    const char *doubted = doubted_by(judging, row->cell, &delay);
     const char *text = arena_printf(&judging->outcome->arena, "threads in %s %s up to %.1f ms",
                                     judging_group(judging, group->name),
                                     kind == INTERFERENCE_IGNORED_LOCKS
                                         ? "computed in parallel, and a lock would delay them by"
                                         : "could see the result of a computation too early, by",
-                                    harm.delay_ns / NS_PER_MS);
+                                    delay.longest_ns / NS_PER_MS);
     const int64_t requests = (int64_t)ceil(values[6].real);
     if (doubted == NULL && requests > 0) {
         doubted = interference_doubted_by_loss(judging, row->cell, requests);
@@ -549,8 +441,8 @@ void judge_computation(struct judging *judging)
         runs += row.values[2].real;
         if (!claim_probes(judging, row.cell) &&
             (spec->threshold_count > 0 || part_checks_recovery(spec)) &&
-            !claim_harm(judging, row.cell, false)) {
-            claim_harm(judging, row.cell, true);
+            !claim_uncharged(judging, row.cell, false)) {
+            claim_uncharged(judging, row.cell, true);
         }
     }
     judge_delays(judging, INTERFERENCE_IGNORED_LOCKS);

@@ -343,7 +343,7 @@ CREATE TABLE IF NOT EXISTS cell_image(
 CREATE TABLE IF NOT EXISTS shard_host(
   shard_id INTEGER NOT NULL REFERENCES shard, name TEXT NOT NULL, version TEXT NOT NULL,
   PRIMARY KEY(shard_id,name)) STRICT, WITHOUT ROWID;
--- the real CPU time of a group's programs that the run did not charge, and the delays that a third of it would have
+-- the real CPU time of a group's programs that the run did not charge, and the delays that it would have
 -- caused (sim/spec/computation.h). It depends on the host. Never hashed
 CREATE TABLE IF NOT EXISTS computation(
   run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, group_name TEXT NOT NULL, figure TEXT NOT NULL,

@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The real CPU time that a group's programs used in a run without being charged for it, and the
- * delays that a part of it would have caused. Only COMPUTATION_CPU and the figures on probes
- * include the warm-up. All other figures are about that part, and include the CPU faults. A quota
- * is compared with all of the time. The figures on locks and on measured time are an exception:
- * they are about charged time. */
+ * The real CPU time that a group's programs used in a run without being charged for it. Only
+ * COMPUTATION_CPU and the figures on probes include the warm-up. The figures from COMPUTATION_WORK
+ * to COMPUTATION_PEAK, and those on stalls, leave out what a cost allows for, and include the CPU
+ * faults. The figures on locks and on measured time are about charged time. */
 #ifndef SQUALL_SPEC_COMPUTATION_H
 #define SQUALL_SPEC_COMPUTATION_H
 
 #include <stdint.h>
 #include <string.h>
 
-#define COMPUTATION_LEVELS 24
-#define COMPUTATION_FULL   1000000 /* a utilization of 100% */
+#define COMPUTATION_FULL 1000000 /* a utilization of 100% */
+
+/* A longer delay is a stall. The figures on stalls are stored with this level, and others with 0.
+ */
+#define COMPUTATION_STALL_LEVEL 8
+#define COMPUTATION_STALL_NS    (INT64_C(65536) << COMPUTATION_STALL_LEVEL)
 
 /* A run's result carries each figure as a metric "computation FIGURE LEVEL GROUP". The results
  * file has them in a table of their own, because they depend on the host. */
@@ -49,9 +52,9 @@ enum computation_figure {
     COMPUTATION_REQUESTS,
     COMPUTATION_REQUEST, /* the typical time for one of those */
     COMPUTATION_RESTART, /* the longest time of a restarted node before it listens */
-    /* These have one value per level: */
-    COMPUTATION_LATE, /* how long the queue of the worst node exceeded the level's delay */
-    COMPUTATION_JOBS, /* the computations that were longer than the level's delay */
+    /* Stalls: */
+    COMPUTATION_LATE, /* how long the queue of the worst node was one */
+    COMPUTATION_JOBS, /* the computations that were one */
     COMPUTATION_FIGURES
 };
 
@@ -68,7 +71,7 @@ enum computation_figure {
 #define COMPUTATION_NOISE_THOUSANDTHS 250
 
 struct computation {
-    int64_t values[COMPUTATION_FIGURES][COMPUTATION_LEVELS];
+    int64_t values[COMPUTATION_FIGURES];
 };
 
 static inline const char *computation_figure_name(enum computation_figure figure)
@@ -104,10 +107,9 @@ static inline bool computation_is_metric(const char *name)
     return strncmp(name, COMPUTATION_METRIC, strlen(COMPUTATION_METRIC)) == 0;
 }
 
-/* From 66 us to 9 minutes. */
-static inline int64_t computation_level_ns(uint32_t level)
+static inline uint32_t computation_level_of(enum computation_figure figure)
 {
-    return INT64_C(65536) << level;
+    return figure >= COMPUTATION_LATE ? COMPUTATION_STALL_LEVEL : 0;
 }
 
 #endif

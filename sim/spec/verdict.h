@@ -103,15 +103,14 @@
  */
 #define VERDICT_INCONCLUSIVE_ONE_IN 10
 
-/* Production machines may have faster or more CPUs than the host, so only this fraction of the
- * uncharged CPU time occupies a node's cores. A declared CPU limit is compared with all of it. */
-#define VERDICT_CPU_DIVISOR 3
+/* Hosts differ in speed, so a cost covers this many times its own time. Verdicts with derived costs
+ * are confirmed at twice the cost. */
+#define VERDICT_DERIVED_COST_COVERS 2
+#define VERDICT_WRITTEN_COST_COVERS 4
 
-/* An overload can sustain itself, because retries and lost work multiply the load. Uncharged CPU
- * time must leave room for this factor. A recovery test provokes such feedback, so it needs more.
- */
-#define VERDICT_CPU_HEADROOM               2
-#define VERDICT_CPU_HEADROOM_RECOVERY_TEST 5
+/* Uncharged CPU time may prevent a recovery if it fills a node's CPUs for a second. A recovery test
+ * provokes retries and lost work, so it must leave room for this factor. */
+#define VERDICT_CPU_HEADROOM_RECOVERY_TEST 2
 
 /* A host.cpu.perMessage from here on is a chosen capacity. It is 10 times the default. */
 #define VERDICT_COSTLY_MESSAGE_NS (100 * NS_PER_US)

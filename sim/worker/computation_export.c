@@ -30,14 +30,11 @@ static void add_group(const struct world *world, const struct spec_group *group,
     struct computation summary;
     backlog_summarize(world, group, &summary);
     for (enum computation_figure figure = 0; figure < COMPUTATION_FIGURES; figure++) {
-        for (uint32_t level = 0; level < COMPUTATION_LEVELS; level++) {
-            const int64_t value = summary.values[figure][level];
-            const bool is_always = !spec_program_of(group)->measures_cpu &&
-                                   (figure == COMPUTATION_CPU || figure == COMPUTATION_PEAK);
-            if (value == 0 && (level > 0 || !is_always)) {
-                break;
-            }
-            add_figure(result, computation_figure_name(figure), level, group->name, value);
+        const bool is_always = !spec_program_of(group)->measures_cpu &&
+                               (figure == COMPUTATION_CPU || figure == COMPUTATION_PEAK);
+        if (summary.values[figure] != 0 || is_always) {
+            add_figure(result, computation_figure_name(figure), computation_level_of(figure),
+                       group->name, summary.values[figure]);
         }
     }
 }
@@ -111,6 +108,16 @@ void computation_adopt(const struct run_result *arm, struct run_result *result)
     adopt_figure(arm, COMPUTATION_PROBE, result);
 }
 
+static bool exceeds(const struct run_result *result, enum computation_figure figure,
+                    const char *group, int64_t ns)
+{
+    char name[RESULT_METRIC_SIZE];
+    (void)snprintf(name, sizeof(name), COMPUTATION_METRIC "%s %u %s",
+                   computation_figure_name(figure), computation_level_of(figure), group);
+    const struct result_metric *metric = result_find_metric(result, name);
+    return metric != nullptr && metric->value > (double)ns;
+}
+
 const char *computation_find_overload(const struct run_spec *spec, const struct run_result *result,
                                       int64_t length_ns)
 {
@@ -121,18 +128,10 @@ const char *computation_find_overload(const struct run_spec *spec, const struct 
         timeout_ns =
             spec_load_is_closed(&spec->loads[i]) ? timeout_ns : min_i64(timeout_ns, own_ns);
     }
-    uint32_t level = 0;
-    while (level < COMPUTATION_LEVELS && computation_level_ns(level + 1) <= timeout_ns) {
-        level++;
-    }
-    char prefix[RESULT_METRIC_SIZE];
-    (void)snprintf(prefix, sizeof(prefix), COMPUTATION_METRIC "%s %u ",
-                   computation_figure_name(COMPUTATION_LATE), level);
-    for (uint32_t i = 0; i < result->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&result->metrics, i);
-        if (strncmp(metric->name, prefix, strlen(prefix)) == 0 &&
-            metric->value > (double)length_ns) {
-            return metric->name + strlen(prefix);
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (exceeds(result, COMPUTATION_LATE, at.part->name, length_ns) &&
+            exceeds(result, COMPUTATION_DELAY_MAX, at.part->name, timeout_ns)) {
+            return at.part->name;
         }
     }
     return NULL;

@@ -16,7 +16,7 @@ void computation_adopt(const struct run_result *arm, struct run_result *result);
 /* Adds the reference benchmarks from before and after a run with measured CPU time. */
 void computation_add_references(const struct cpu_reference references[2],
                                 struct run_result *result);
-/* The group whose queue would have exceeded the timeout of an open load for that long, or NULL. */
+/* The group that would have stalled for that long, and beyond an open load's timeout; or NULL. */
 const char *computation_find_overload(const struct run_spec *spec, const struct run_result *result,
                                       int64_t length_ns);
 /* Adds to the group's figure EPISODE_FIGURE_OVERLOAD. */

@@ -31,8 +31,8 @@ struct backlog {
     int64_t at_ns;           /* the instant of the two queue lengths */
     int64_t total_ns;        /* until the cores would be idle */
     int64_t charged_ns;      /* the same with the charged work alone */
-    int64_t credit_ns;       /* charged in advance, for the part of the real time */
-    int64_t whole_credit_ns; /* the same for all of it */
+    int64_t credit_ns;       /* what the costs have covered in advance */
+    int64_t whole_credit_ns; /* what they have charged in advance */
     int64_t debt_ns;         /* until the quota would have covered all work */
     int64_t charged_debt_ns; /* the same with the charged work alone */
     int64_t locked_ns;       /* the work of backlog_add_lock_delay */
@@ -60,7 +60,7 @@ static struct backlog *backlog_of(struct sq_env *env)
 
 static void raise_to(struct computation *figures, enum computation_figure figure, int64_t value)
 {
-    figures->values[figure][0] = max_i64(figures->values[figure][0], value);
+    figures->values[figure] = max_i64(figures->values[figure], value);
 }
 
 static bool is_sum(enum computation_figure figure)
@@ -76,9 +76,9 @@ static void drain(const struct world *world, struct backlog *backlog, int64_t un
     ASSERT(until_ns >= backlog->at_ns && backlog->total_ns >= backlog->charged_ns);
     const int64_t delay_ns = backlog->total_ns - backlog->charged_ns;
     const int64_t from_ns = max_i64(backlog->at_ns, world->spec->warmup_ns);
-    for (uint32_t i = 0; i < COMPUTATION_LEVELS && computation_level_ns(i) < delay_ns; i++) {
-        const int64_t below_ns = backlog->at_ns + backlog->total_ns - computation_level_ns(i);
-        backlog->figures.values[COMPUTATION_LATE][i] +=
+    if (delay_ns > COMPUTATION_STALL_NS) {
+        const int64_t below_ns = backlog->at_ns + backlog->total_ns - COMPUTATION_STALL_NS;
+        backlog->figures.values[COMPUTATION_LATE] +=
             max_i64(min_i64(below_ns, until_ns) - from_ns, 0);
     }
     if (from_ns < until_ns) {
@@ -109,11 +109,9 @@ static void count_utilization(struct backlog *backlog, int64_t ns)
 
 static void count_job(struct backlog *backlog, int64_t ns)
 {
-    backlog->figures.values[COMPUTATION_WORK][0] += ns;
+    backlog->figures.values[COMPUTATION_WORK] += ns;
     raise_to(&backlog->figures, COMPUTATION_JOB_MAX, ns);
-    for (uint32_t i = 0; i < COMPUTATION_LEVELS && computation_level_ns(i) < ns; i++) {
-        backlog->figures.values[COMPUTATION_JOBS][i]++;
-    }
+    backlog->figures.values[COMPUTATION_JOBS] += ns > COMPUTATION_STALL_NS;
 }
 
 /* How long the work takes under the CPU faults of the host. */
@@ -126,10 +124,10 @@ static int64_t slowed_ns(const struct cpu *cpu, int64_t ns)
 
 /* A request's cost is charged when it is read, before the program computes. A charge therefore
  * covers later work too, but unused charges do not add up beyond one per core. */
-static int64_t uncharged_ns(int64_t *credit_ns, int64_t ns, const struct backlog_work *work)
+static int64_t uncharged_ns(int64_t *credit_ns, int64_t covers, const struct backlog_work *work)
 {
-    const int64_t most_ns = max_i64(*credit_ns, work->charged_ns * work->cores);
-    const int64_t left_ns = ns - *credit_ns - work->charged_ns;
+    const int64_t most_ns = max_i64(*credit_ns, covers * work->charged_ns * work->cores);
+    const int64_t left_ns = work->real_ns - *credit_ns - (covers * work->charged_ns);
     *credit_ns = min_i64(max_i64(-left_ns, 0), most_ns);
     return max_i64(left_ns, 0);
 }
@@ -222,7 +220,7 @@ void backlog_on_listen(struct sq_env *env)
 void backlog_add_misorder(struct sq_env *env, enum computation_figure figure, int64_t value)
 {
     if (value > 0 && backlog_is_after_warmup(env)) {
-        int64_t *own = &backlog_of(env)->figures.values[figure][0];
+        int64_t *own = &backlog_of(env)->figures.values[figure];
         *own = is_sum(figure) ? *own + value : max_i64(*own, value);
     }
 }
@@ -238,7 +236,7 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
     const struct node *node = node_of(env);
     const struct world *world = node->world;
     struct backlog *backlog = backlog_of(env);
-    const int64_t whole_ns = uncharged_ns(&backlog->whole_credit_ns, work->real_ns, work);
+    const int64_t whole_ns = uncharged_ns(&backlog->whole_credit_ns, 1, work);
     drain_lag(&backlog->lag, world_now(world));
     backlog->lag.start_ns += quota_time_ns(work, whole_ns);
     backlog->lag.running_ns += quota_time_ns(work, whole_ns);
@@ -256,12 +254,13 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
     const int64_t now_ns =
         max_i64(min_i64(world_now(world) + work->ahead_ns, world->limit_ns), since_ns);
     const int64_t charged_ns = slowed_ns(&node->host->cpu, work->charged_ns) / work->jobs;
-    const int64_t part_ns =
-        uncharged_ns(&backlog->credit_ns, work->real_ns / VERDICT_CPU_DIVISOR, work);
+    const int64_t covers = node->program->has_derived_costs ? VERDICT_DERIVED_COST_COVERS
+                                                            : VERDICT_WRITTEN_COST_COVERS;
+    const int64_t part_ns = uncharged_ns(&backlog->credit_ns, covers, work);
     const int64_t cpu_ns = slowed_ns(&node->host->cpu, part_ns) / work->jobs;
     const int64_t covered_ns = quota_time_ns(work, whole_ns / work->jobs);
     const int64_t charged_covered_ns = quota_time_ns(work, work->charged_ns / work->jobs);
-    backlog->figures.values[COMPUTATION_CPU][0] += whole_ns;
+    backlog->figures.values[COMPUTATION_CPU] += whole_ns;
     for (uint32_t i = work->jobs; i-- > 0;) {
         drain(world, backlog, now_ns - ((now_ns - since_ns) / work->jobs * i));
         const bool counts = backlog->at_ns >= world->spec->warmup_ns;
@@ -270,7 +269,7 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
         const int64_t job_ns = max_i64(cpu_ns, min_i64(throttled_ns(backlog), covered_ns));
         if (backlog->is_starting) {
             backlog->start_ns += counts ? job_ns : 0;
-            backlog->figures.values[COMPUTATION_DOWN][0] += counts ? job_ns : 0;
+            backlog->figures.values[COMPUTATION_DOWN] += counts ? job_ns : 0;
             raise_to(&backlog->figures, COMPUTATION_START_MAX, backlog->start_ns);
             continue;
         }
@@ -309,18 +308,16 @@ void backlog_summarize(const struct world *world, const struct spec_group *group
         all_requests.ns += own_requests.ns;
         all_requests.count += own_requests.count;
         drain(world, &backlog, max_i64(world->limit_ns, backlog.at_ns));
-        backlog.figures.values[COMPUTATION_DOWN][0] /= group->count;
-        backlog.figures.values[COMPUTATION_LOCK_MEAN][0] =
+        backlog.figures.values[COMPUTATION_DOWN] /= group->count;
+        backlog.figures.values[COMPUTATION_LOCK_MEAN] =
             (int64_t)(backlog.lock_delays / (uint64_t)max_i64(backlog.locked_ns, 1));
         for (uint32_t figure = 0; figure < COMPUTATION_FIGURES; figure++) {
-            for (uint32_t i = 0; i < COMPUTATION_LEVELS; i++) {
-                int64_t *all = &summary->values[figure][i];
-                const int64_t own = backlog.figures.values[figure][i];
-                *all = is_sum(figure) ? *all + own : max_i64(*all, own);
-            }
+            int64_t *all = &summary->values[figure];
+            const int64_t own = backlog.figures.values[figure];
+            *all = is_sum(figure) ? *all + own : max_i64(*all, own);
         }
     }
-    summary->values[COMPUTATION_REQUESTS][0] = all_requests.count;
-    summary->values[COMPUTATION_REQUEST][0] =
+    summary->values[COMPUTATION_REQUESTS] = all_requests.count;
+    summary->values[COMPUTATION_REQUEST] =
         all_requests.count > 0 ? all_requests.ns / all_requests.count : 0;
 }

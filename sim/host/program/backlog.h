@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Estimates the delays that the programs' real CPU time would cause if squall charged a part of it.
- * Each node is a queue that its cores drain in virtual time. The estimate depends on the host's
- * speed, so it must never affect the run. */
+ * Measures the programs' real CPU time, and the part that their costs do not cover. Each node is a
+ * queue that its cores drain in virtual time. The figures depend on the host's speed, so they must
+ * never affect the run. */
 #ifndef SQUALL_SIM_BACKLOG_H
 #define SQUALL_SIM_BACKLOG_H
 

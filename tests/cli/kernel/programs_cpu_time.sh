@@ -48,9 +48,8 @@ store()
         rows+=", ('${pair%=*}', ${pair#*=})"
     done
     sql "$out" "DELETE FROM computation;
-        WITH RECURSIVE f(name, ms) AS (VALUES $rows), l(level) AS (VALUES(0) UNION ALL SELECT level + 1 FROM l WHERE level < 23)
-        INSERT INTO computation SELECT run_id, 'main', name, level, CAST(ms * 1e6 AS INTEGER) FROM run, f, l
-        WHERE level = 0 OR name = 'late_ns' AND 65536 << level < (SELECT ms * 1e6 FROM f WHERE name = 'delay_ns_max')"
+        WITH f(name, ms) AS (VALUES $rows) INSERT INTO computation
+        SELECT run_id, 'main', name, 8 * (name IN ('late_ns', 'jobs')), CAST(ms * 1e6 AS INTEGER) FROM run, f"
 }
 
 # ---------------------------------------------------------------------------------------------- the rule, on stored values
@@ -84,6 +83,9 @@ expect_outcome 99 "none($claim)" -- limits web 'success: ["rate < 5%"]'
 store a delay_ns_max=400 late_ns=1000 # below the timeout
 limits trusted 'success: ["rate == 100%"]'
 limits doubted 'latency: ["max < 500ms"]'
+store a job_ns_max=200 jobs=0.0000045 # 2% of the requests compute for long
+limits doubted 'latency: ["p(99) < 150ms"]'
+limits trusted 'latency: ["p(95) < 150ms"]'
 store a start_ns_max=300 down_ns=300 # a restart refuses requests, whatever the timeout
 limits doubted 'success: ["rate > 99%"]'
 limits trusted 'success: ["rate > 95%"]'
@@ -96,18 +98,18 @@ expect 0 -- squall gate a
 
 recovery=(b --set "$stall" --set 'metastability={within: 3s, for: 1s}')
 trusted "${recovery[@]}"
-store b peak_millionths=0.19
+store b peak_millionths=0.49
 trusted "${recovery[@]}"
-store b peak_millionths=0.2
+store b peak_millionths=0.5
 doubted "${recovery[@]}"
 
 eventually=(c --set "$stall" --set 'checks=[{eventually: {name: recovers, predicate: goodput >= 0.9 * baseline, within: 3s}}]')
 trusted "${eventually[@]}"
-store c peak_millionths=0.49 delay_ns_max=2000 late_ns=1000
+store c peak_millionths=0.99 delay_ns_max=2000 late_ns=1000
 trusted "${eventually[@]}"
 store c delay_ns_max=2000 late_ns=4000
 doubted "${eventually[@]}"
-store c peak_millionths=0.5
+store c peak_millionths=1
 doubted "${eventually[@]}"
 
 # ---------------------------------------------------------------------------------------------- the measurement
@@ -115,7 +117,7 @@ doubted "${eventually[@]}"
 heavy=(--set 'system.options.command=[./helper, http, 0, 60]' --set time.limit=1s --set time.warmup=0s --set load.ops.rate=1/s)
 trusted plain "${heavy[@]}" # without a timing verdict
 figure plain cpu_ns '> 15e6'
-figure plain work_ns "/ (SELECT value FROM computation WHERE figure = 'cpu_ns') BETWEEN 0.3 AND 0.34"
+figure plain work_ns "/ (SELECT value FROM computation WHERE figure = 'cpu_ns') BETWEEN 0.9 AND 1"
 expect 0 -- squall merge merged plain
 figure merged cpu_ns '> 15e6'
 trusted charged "${heavy[@]}" --set system.options.cpuPerRequest=1s --set client.timeout=4s --set time.limit=3s \
@@ -123,7 +125,7 @@ trusted charged "${heavy[@]}" --set system.options.cpuPerRequest=1s --set client
 figure charged work_ns '< 5e6'
 trusted slowed "${heavy[@]}" --set 'accept=[no-cpu-cost]' \
     --set 'faults=[{name: hog, kind: StressChaos, action: cpu, slowdown: 30x, mode: all, at: 0s, duration: 1s}]'
-figure slowed work_ns "> 5 * (SELECT value FROM computation WHERE figure = 'cpu_ns')"
+figure slowed work_ns "> 15 * (SELECT value FROM computation WHERE figure = 'cpu_ns')"
 
 slow=(--set 'system.options.command=[./helper, http, 60, 0]')
 trusted boot "${slow[@]}"
