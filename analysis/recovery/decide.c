@@ -364,7 +364,11 @@ static int64_t fair_end_ns(const struct deciding *deciding)
         return max_i64(is_dead ? 0 : end_ns,
                        since_ns + ((well_ns - since_ns) / 100 * VERDICT_FAIR_PERCENT));
     }
-    const int64_t proof_ns = deciding->test->is_implied ? recovery_proof_ns(deciding->spec) : 0;
+    /* A saturated program computes in real time, so a repetition omits the proof of a storm. */
+    const bool is_confirmed =
+        deciding->test->is_repetition && arm_series_is_storm(&deciding->arms->of[ARM_DOUBLED]);
+    const int64_t proof_ns =
+        deciding->test->is_implied && !is_confirmed ? recovery_proof_ns(deciding->spec) : 0;
     if (deciding->diagnosis.lag.hidden == RESULT_HIDDEN_REPLICA) {
         return max_i64(since_ns + max_i64(proof_ns, VERDICT_WITHIN_NS),
                        probe->since_ns + probe->looked_ns) +

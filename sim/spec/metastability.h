@@ -23,7 +23,8 @@ struct spec_metastability {
     /* This is an arm of a diagnosis (sim/worker/run/diagnosis.h). It must repeat its run's events,
      * starts no fault after `watch_ns`, and ends at its time limit. */
     bool is_implied;
-    int64_t watch_ns; /* the scenario's time limit, after which the arms measure replica lag */
+    bool is_repetition; /* at another CPU speed; the kind of a failure does not matter */
+    int64_t watch_ns;   /* the scenario's time limit, after which the arms measure replica lag */
     enum spec_probe probe;
     uint64_t shed_to;         /* SHED: fraction of operations that are still started, out of 2^32 */
     int64_t probe_ns;         /* how long the probe lasts */

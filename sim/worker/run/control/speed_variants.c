@@ -61,7 +61,8 @@ static struct cell *derive(const struct cell *cell, uint32_t percent, struct are
         }
     }
     spec->groups = groups;
-    spec->metastability.probe = SPEC_PROBE_NONE; /* the kind of failure does not matter */
+    spec->metastability.is_repetition = true;
+    spec->metastability.probe = SPEC_PROBE_NONE;
     if (percent != SPEED_HALF && spec->cpu_limit_ns < INT64_MAX / 4) {
         spec->cpu_limit_ns *= 2; /* for twice the work of a saturated CPU, or for the preemptions */
     }
