@@ -40,7 +40,6 @@ struct check_run {
     uint64_t seed;
     const struct sq_node_info *nodes;
     uint32_t node_count;
-    bool has_lost_writes;               /* for finish, as in struct judge_end */
     struct raft_view raft;              /* as it was BEFORE the event that is being dispatched */
     struct kv_history history;          /* with the operation that is being dispatched */
     struct op_history op_history;       /* the same, of any workload; for checks that need it */

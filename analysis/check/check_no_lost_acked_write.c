@@ -328,15 +328,19 @@ static bool is_covered(const struct run_spec *spec, enum spec_workload workload)
     return false;
 }
 
+void missed_writes_report_settled(struct check *check)
+{
+    if (check->ops == &check_no_lost_acked_write && check->run->end >= 0) {
+        report_settled(check);
+    }
+}
+
 /* Only register writes are followed. Each other workload needs a durability check of its own. */
 static void finish(struct check *check)
 {
     const struct lost_write *state = check->state;
     const struct run_spec *spec = check->run->spec;
     if (spec->counts_writes) {
-        if (check->run->has_lost_writes && check->run->end >= 0) {
-            report_settled(check);
-        }
         return;
     }
     if (state->windows.windows.count > 0) {

@@ -33,5 +33,7 @@ bool missed_writes_look_unparsed(const struct missed_writes *missed);
 struct check;
 /* `check` has the functions of check_no_lost_acked_write. */
 const struct missed_writes *missed_writes_of(const struct check *check);
+/* With `counts_writes`: fails the check for the writes that the settled replicas still miss. */
+void missed_writes_report_settled(struct check *check);
 
 #endif

@@ -481,7 +481,6 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     judge->evidence.final_error = end->final_error;
     judge->run.last_look = has_limit(end) || end->disks == NULL ? NULL : &last_look;
     judge->run.again = has_limit(end) ? NULL : end->again;
-    judge->run.has_lost_writes = false;
     for (uint32_t i = 0; i < judge->active_count; i++) {
         struct check *check = judge->active[i];
         if (check->ops->finish != NULL) {
@@ -533,9 +532,8 @@ static void finish_counted_writes(struct judge *judge, const struct judge_end *e
         return;
     }
     struct check *check = active_named(judge, SPEC_LOST_WRITES_CHECK);
-    judge->run.has_lost_writes = end->has_lost_writes && judge_first_violation(judge) == NULL;
-    if (judge->run.has_lost_writes && check->ops == &check_no_lost_acked_write) {
-        check->ops->finish(check);
+    if (end->has_lost_writes && judge_first_violation(judge) == NULL) {
+        missed_writes_report_settled(check);
     }
     if (check->is_violated) {
         add_row(judge, check, result);
