@@ -16,6 +16,7 @@
  * of the run. The history is linearizable, but the writes are noted, and the run is suspect. */
 #include "analysis/recovery/recovery_unchecked.h"
 
+#include "analysis/recovery/call_notes.h"
 #include "analysis/recovery/calm.h"
 #include "analysis/recovery/decide.h"
 #include "analysis/recovery/load_ending.h"
@@ -483,6 +484,10 @@ static void review_nodes(struct review *review)
             review->load = &run->spec->loads[flow->caller];
             observe(review, PART_OUTAGE_RETRIED, PART_LOAD_DEGRADED);
         }
+    }
+    /* A recovery test adds these notes itself, and a search leaves no calm time for them. */
+    if (!run->spec->metastability.is_asked && run->spec->mix == nullptr && !is_waiting(review)) {
+        call_notes_add(&terms, review->result);
     }
 }
 
