@@ -99,37 +99,39 @@ static double worsened(const struct delay *delay, const struct threshold *limit,
                        double users, double requests)
 {
     const bool is_rate = limit->aggregation == THRESHOLD_RATE;
-    switch (limit->metric) {
-    case THRESHOLD_LATENCY:
+    const enum threshold_metric metric = limit->metric;
+    if (metric == THRESHOLD_LATENCY) {
         return value + added_latency_ns(delay, limit);
-    case THRESHOLD_OUTAGE:
+    }
+    if (metric == THRESHOLD_OUTAGE) {
         return value + fmax(delay->longest_ns, delay->start_ns);
-    case THRESHOLD_RECOVERY:
+    }
+    if (metric == THRESHOLD_RECOVERY) {
         return delay->peak >= PEAK_OF_RECOVERY ? (is_rate ? 0 : (double)INFINITY)
                                                : value + (is_rate ? 0 : delay->late_ns);
-    case THRESHOLD_METASTABLE:
-        return delay->peak >= PEAK_OF_RECOVERY_TEST ? 1 : value;
-    case THRESHOLD_AVAILABILITY:
-        return fmax(value - delay->down, 0);
-    case THRESHOLD_GOODPUT: /* by Little's law, a closed load slows down */
-        return value * fmax(1 - delay->lost, 0) /
-               (isfinite(users) && users > 0 ? fmax(1 + (delay->mean_ns / NS_PER_S * value / users),
-                                                    delay->peak / COMPUTATION_FULL)
-                                             : 1);
-    case THRESHOLD_FAILURES:
-    case THRESHOLD_ABANDONED:
-    case THRESHOLD_AMPLIFICATION:
-        return value + (delay->lost * (limit->aggregation == THRESHOLD_COUNT ? requests : 1));
-    case THRESHOLD_SUCCESS:
-    case THRESHOLD_YIELD:
-    case THRESHOLD_USER_UPTIME:
-    case THRESHOLD_MCR:
-    case THRESHOLD_WORST_SHARD:
-        return fmax(value - (limit->aggregation == THRESHOLD_MIN ? delay->lost_max : delay->lost),
-                    0);
-    default:
-        return value;
     }
+    if (metric == THRESHOLD_METASTABLE) {
+        return delay->peak >= PEAK_OF_RECOVERY_TEST ? 1 : value;
+    }
+    if (metric == THRESHOLD_AVAILABILITY) {
+        return fmax(value - delay->down, 0);
+    }
+    if (metric == THRESHOLD_GOODPUT) { /* by Little's law, a closed load slows down */
+        const double slowdown = isfinite(users) && users > 0
+                                    ? fmax(1 + (delay->mean_ns / NS_PER_S * value / users),
+                                           delay->peak / COMPUTATION_FULL)
+                                    : 1;
+        return value * fmax(1 - delay->lost, 0) / slowdown;
+    }
+    if (metric == THRESHOLD_FAILURES || metric == THRESHOLD_ABANDONED ||
+        metric == THRESHOLD_AMPLIFICATION) {
+        return value + (delay->lost * (limit->aggregation == THRESHOLD_COUNT ? requests : 1));
+    }
+    const bool is_success = metric == THRESHOLD_SUCCESS || metric == THRESHOLD_YIELD ||
+                            metric == THRESHOLD_USER_UPTIME || metric == THRESHOLD_MCR ||
+                            metric == THRESHOLD_WORST_SHARD;
+    const double share = limit->aggregation == THRESHOLD_MIN ? delay->lost_max : delay->lost;
+    return is_success ? fmax(value - share, 0) : value;
 }
 
 /* Names a passed verdict that the delay could have changed; NULL: there is none. */
