@@ -29,7 +29,7 @@ struct replica_report;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 53
+#define JUDGE_NUMBER 54
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,

@@ -5,7 +5,8 @@ summary: Least-requests load balancing favors a server that fails fast
 description: >
   Which load balancing copes with a dead server? One of 8 servers refuses connections. Round-robin
   loses one request in 8. Least-requests loses more, because the dead server looks idle. With
-  Envoy's outlier detection or Istio's retries, over 99.9% succeed.
+  Envoy's outlier detection or Istio's retries, over 99.9% succeed. Envoy's default limit of 10%
+  would eject none of the 8, so it is raised to 20%.
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 32s, window: 1s}
 system:
@@ -26,7 +27,7 @@ client:
   deadline: 5s
   timeout: 1s
   route: least-requests
-  outlierDetection: {enabled: true}
+  outlierDetection: {enabled: true, maxEjectionPercent: 20%, alwaysEjectOne: false}
   retry: {preset: none}
 faults:
   - {name: down, kind: NodeChaos, action: kill, mode: one, at: 1s, duration: forever}

@@ -20,6 +20,7 @@
  * immediately. */
 #include "sim/client/attempt.h"
 
+#include "sim/spec/program.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/time.h"
@@ -264,6 +265,16 @@ static void record_flow(const struct stub *stub, const struct call_attempt *atte
     }
 }
 
+/* Only a failed response has a status, and the call then holds it. */
+static bool is_failure(const struct call *call, const struct spec_failures *failures,
+                       enum sq_status status)
+{
+    const bool has_http_status = status == call->status && call->http_status != 0;
+    return failures->has_statuses && has_http_status
+               ? spec_http_has(&failures->statuses, call->http_status)
+               : has_status(failures->errors, status);
+}
+
 void attempt_end(struct call *call, uint32_t index, enum sq_status status)
 {
     struct stub *stub = call->stub;
@@ -280,13 +291,13 @@ void attempt_end(struct call *call, uint32_t index, enum sq_status status)
     if (stub->policy->breaker.is_enabled) {
         const enum breaker_state before = stub->breaker.state;
         breaker_record(&stub->breaker, attempt.permit,
-                       has_status(stub->policy->breaker.failure_on, status), now - attempt.sent_ns,
-                       now);
+                       is_failure(call, &stub->policy->breaker.failure_on, status),
+                       now - attempt.sent_ns, now);
         notify_breaker(stub, before);
     }
     const struct spec_outlier *outlier = &stub->policy->outlier;
     if (outlier->is_enabled && balance_judge(&stub->balance, outlier, attempt.node,
-                                             has_status(outlier->failure_on, status), now)) {
+                                             is_failure(call, &outlier->failure_on, status), now)) {
         attempt_tell(stub, "client.ejected");
     }
     throttle_answered(&stub->throttle, status, now);
@@ -296,6 +307,26 @@ void attempt_end(struct call *call, uint32_t index, enum sq_status status)
             attempt_arm(stub->paced.first, pacer_ready_ns(&stub->pacer, now));
         }
     }
+}
+
+/* The client of an HTTP server reports a connection that ends as an error without a status. */
+enum spec_ending attempt_ending(const struct call *call, uint32_t index, bool has_answer)
+{
+    const struct call_attempt *attempt = &call->out[index];
+    const struct world *world = call->stub->world;
+    const enum sq_status status = call->status;
+    if (status == SQ_E_REFUSED || (status == SQ_E_UNAVAILABLE && attempt->is_held)) {
+        return SPEC_ENDING_REFUSED;
+    }
+    const struct spec_program *program =
+        attempt->node < world->node_count ? world->nodes[attempt->node].group->program : nullptr;
+    const bool speaks_http = program != nullptr && program->protocol == SPEC_PROTOCOL_HTTP;
+    if (has_answer && (!speaks_http || call->http_status != 0)) {
+        return SPEC_ENDING_RESPONSE;
+    }
+    return status == SQ_E_TIMEOUT                               ? SPEC_ENDING_TIMEOUT
+           : status == SQ_E_UNAVAILABLE || status == SQ_E_CRASH ? SPEC_ENDING_RESET
+                                                                : SPEC_ENDING_RESPONSE;
 }
 
 void attempt_refuse(struct call *call, enum sq_status status)
@@ -309,6 +340,9 @@ void attempt_refuse(struct call *call, enum sq_status status)
 bool attempt_is_retried(const struct call *call, enum sq_status status)
 {
     const struct spec_client *policy = call->stub->policy;
+    if (call->ending != SPEC_ENDING_RESPONSE && policy->has_endings) {
+        return (policy->retry_endings >> call->ending & 1) != 0;
+    }
     /* squall's own reads outlast an error that only the body reports. */
     const bool is_own_read = call->http_status == SPEC_HTTP_WRONG_CONTENT && !is_load(call->stub);
     if (call->http_status == 0 || is_own_read) {
@@ -385,6 +419,7 @@ static void handle_refusal(struct call *call)
         return;
     }
     call->http_status = 0;
+    call->ending = SPEC_ENDING_RESPONSE;
     if (stub->policy->breaker.ends_calls || stub->policy->backoff == SPEC_BACKOFF_NONE ||
         !attempt_may_repeat(call, SQ_E_UNAVAILABLE) ||
         !attempt_take_budget(call, SQ_E_UNAVAILABLE)) {

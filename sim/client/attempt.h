@@ -99,6 +99,8 @@ struct call_attempt attempt_take(struct call *call, uint32_t index);
 /* Reports the attempt's result to the breaker, pacer and outlier detection. The status is
  * SQ_E_TIMEOUT if it timed out. */
 void attempt_end(struct call *call, uint32_t index, enum sq_status status);
+/* For an attempt that is still out, once the call holds its status. */
+enum spec_ending attempt_ending(const struct call *call, uint32_t index, bool has_answer);
 /* Abandons the attempt because its call has ended. */
 void attempt_give_up(struct call *call, uint32_t index);
 /* Ends the call with this status, but never from inside stub_call. */

@@ -493,6 +493,7 @@ static void init_load(struct audit *audit, uint32_t index)
     policy->timeout_ns = TIMEOUT_NS;
     policy->attempts_max = UINT32_MAX;
     policy->retry_on = UINT64_MAX;
+    policy->has_endings = false;
     spec_http_add(&policy->retry_on_http, SPEC_HTTP_STATUS_MIN, SPEC_HTTP_STATUS_END - 1);
     if (world->spec->loads[index].request_count > 0 && policy->route == SPEC_ROUTE_PICK_FIRST) {
         policy->route = SPEC_ROUTE_LEADER; /* it would never leave a follower */

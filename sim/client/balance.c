@@ -125,7 +125,8 @@ bool balance_judge(struct balance *balance, const struct spec_outlier *policy, s
     }
     judged->errors = 0;
     const uint64_t with_it = (uint64_t)balance->ejected + 1;
-    if (with_it > 1 && with_it * MILLION > (uint64_t)balance->size * policy->share_max) {
+    if ((with_it > 1 || !policy->ejects_one) &&
+        with_it * MILLION > (uint64_t)balance->size * policy->share_max) {
         return false;
     }
     eject(balance, policy, judged, now_ns);

@@ -104,7 +104,11 @@ static bool is_same(const struct spec_breaker *left, const struct spec_breaker *
            left->window == right->window && left->calls_min == right->calls_min &&
            left->failure_share == right->failure_share && left->slow_share == right->slow_share &&
            left->slow_ns == right->slow_ns && left->open_ns == right->open_ns &&
-           left->trial_calls == right->trial_calls && left->failure_on == right->failure_on;
+           left->trial_calls == right->trial_calls &&
+           left->failure_on.errors == right->failure_on.errors &&
+           left->failure_on.has_statuses == right->failure_on.has_statuses &&
+           memcmp(left->failure_on.statuses.bits, right->failure_on.statuses.bits,
+                  sizeof(left->failure_on.statuses.bits)) == 0;
 }
 
 void breaker_adopt(struct breaker *breaker, const struct spec_breaker *policy, int64_t now_ns)

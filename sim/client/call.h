@@ -79,6 +79,7 @@ struct call {
     uint64_t cost_milli;   /* tokens that its last retry took */
     enum sq_status status; /* of the last attempt that ended */
     uint32_t http_status;  /* that caused it; 0: none did */
+    enum spec_ending ending; /* of that attempt */
     enum sq_priority priority;
     uint32_t size;
     uint32_t capacity;

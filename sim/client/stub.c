@@ -356,10 +356,11 @@ static void fail_attempt(struct call *call, uint32_t index, enum sq_status statu
         return;
     }
     const bool has_left = !call->out[index].is_held;
-    const bool is_unconnected = status == SQ_E_REFUSED || (status == SQ_E_UNAVAILABLE && !has_left);
     call->is_tainted |= has_left && !status_is_definite[status];
     call->status = status;
     call->http_status = packet != NULL ? spec_http_failure_code(packet->data, packet->size) : 0;
+    call->ending = attempt_ending(call, index, packet != NULL);
+    const bool is_unconnected = call->ending == SPEC_ENDING_REFUSED;
     if (status == SQ_E_NOT_LEADER && follow(call, index, packet)) {
         return;
     }

@@ -225,10 +225,9 @@
       "Istio's default retry policy since version 1.24 (source: pilot, route/retry/retry.go). A "  \
       "request is retried twice, each time on another host, after the errors connect-failure, "    \
       "refused-stream, unavailable and cancelled. Istio uses Envoy's backoff, starting at 25ms, "  \
-      "and does not limit concurrent retries (cluster_traffic_policy.go). Unlike the real Istio, " \
-      "the preset also retries a request whose connection breaks while it is in flight. The "      \
-      "reason is that squall reports both a broken connection and the gRPC status UNAVAILABLE as " \
-      "the error temporarily-unavailable. Istio has no timeout unless the VirtualService sets "    \
+      "and does not limit concurrent retries (cluster_traffic_policy.go). It does not "            \
+      "retry a request whose connection breaks while it is in flight. "                            \
+      "Istio has no timeout unless the VirtualService sets "                                       \
       "one, so the preset's 5s deadline represents a deadline set by the application",             \
       ISTIO(""), NULL, 0)                                                                          \
     X("istio-503",                                                                                 \

@@ -34,6 +34,21 @@ enum spec_route {
     SPEC_ROUTE_NEAREST,    /* a nearest node, the next one after a failure */
 };
 
+/* How an attempt has ended. */
+enum spec_ending {
+    SPEC_ENDING_RESPONSE,
+    SPEC_ENDING_REFUSED, /* no connection was opened */
+    SPEC_ENDING_RESET,   /* the connection ended while the request was in flight */
+    SPEC_ENDING_TIMEOUT, /* of the caller itself */
+};
+
+/* The attempts that count as failures. */
+struct spec_failures {
+    uint64_t errors;   /* bit (1 << enum sq_status) */
+    bool has_statuses; /* they replace `errors` for the responses with an HTTP status */
+    struct spec_http_statuses statuses;
+};
+
 /* Outlier detection of Envoy and gRPC A50, see sim/client/balance.c. Fractions are millionths. */
 struct spec_outlier {
     bool is_enabled;
@@ -42,8 +57,9 @@ struct spec_outlier {
     int64_t base_ns;     /* ejection time, multiplied by the number of ejections; > 0 */
     int64_t longest_ns;
     uint32_t share_max;   /* maximum fraction of nodes ejected simultaneously */
+    bool ejects_one;      /* even beyond that fraction */
     uint32_t panic_share; /* if a smaller fraction is left, all nodes are used */
-    uint64_t failure_on;  /* bit (1 << enum sq_status) */
+    struct spec_failures failure_on;
 };
 
 /* The kind of budget that limits all retries and hedges of a caller. */
@@ -82,7 +98,7 @@ struct spec_breaker {
     int64_t slow_ns; /* an attempt that takes longer is slow */
     int64_t open_ns;
     uint32_t trial_calls; /* permitted while half open; >= 1 */
-    uint64_t failure_on;  /* bit (1 << enum sq_status) */
+    struct spec_failures failure_on;
 };
 
 /* Envoy's circuit breakers; 0: no limit. */
@@ -168,6 +184,8 @@ struct spec_client {
     uint64_t retry_on; /* bit (1 << enum sq_status): statuses that are retried, and
                           SPEC_REFUSED_STREAM */
     struct spec_http_statuses retry_on_http; /* replaces retry_on for errors with an HTTP status */
+    bool has_endings;       /* they replace retry_on for the attempts without a response */
+    uint32_t retry_endings; /* bit (1 << enum spec_ending) */
     enum spec_budget budget;
     uint32_t budget_capacity;   /* TOKENS: whole tokens (AWS: 500; costs 5 and 10, credit 1) */
     uint32_t budget_retry_cost; /* cost of a retry, by the preceding error: */

@@ -11,6 +11,7 @@
 #include "squall.h"
 
 #define SPEC_HTTP_PORT        80
+#define SPEC_HTTP_TLS_PORT    443
 #define SPEC_HTTP_STATUS_MIN  100
 #define SPEC_HTTP_STATUS_END  600
 #define SPEC_HTTP_MAGIC       UINT32_C(0x70747468) /* "http" */
@@ -51,6 +52,13 @@ static inline enum sq_status spec_http_error(uint32_t code)
                                         : SQ_E_ABORT;
 }
 
+/* For a redirect from a plain connection to an https URL. An edge redirects permanently, or to the
+ * same page. Any other redirect is the application's own answer, which names its public address. */
+static inline bool spec_http_is_upgrade(uint32_t code, bool is_same_page)
+{
+    return code == 301 || code == 308 || (is_same_page && (code == 302 || code == 307));
+}
+
 enum spec_http_operation {
     SPEC_HTTP_OTHER,
     SPEC_HTTP_READ,
@@ -79,6 +87,7 @@ struct spec_http_request {
     uint32_t bytes;                 /* of method, path, headers and body */
     bool is_literal;                /* {key} and {value} are ordinary text */
     bool is_guessed;                /* a correct response might fail the checks of the content */
+    bool has_own_success;           /* the scenario lists the statuses */
     bool doubts_redirects; /* a redirect is a failure if the page had none before the first fault */
     enum spec_http_operation operation;
     struct spec_http_statuses success;

@@ -30,7 +30,8 @@ static struct spec_client policy_of(enum spec_route route)
         .longest_ns = 300 * S,
         .share_max = 100000,
         .panic_share = 500000,
-        .failure_on = ~UINT64_C(1),
+        .failure_on.errors = ~UINT64_C(1),
+        .ejects_one = true,
     };
     return policy;
 }

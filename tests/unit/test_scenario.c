@@ -680,8 +680,8 @@ TEST(scenario, outlier_detection_has_the_defaults_of_envoy_and_grpc_and_outlives
     CHECK_EQUAL(client->outlier.longest_ns, 300 * NS_PER_S);
     CHECK_EQUAL(client->outlier.share_max, 100000);
     CHECK_EQUAL(client->outlier.panic_share, 500000);
-    CHECK(client->outlier.failure_on >> SQ_E_REFUSED & 1);
-    CHECK(!(client->outlier.failure_on >> SQ_E_CONFLICT & 1));
+    CHECK(client->outlier.failure_on.errors >> SQ_E_REFUSED & 1);
+    CHECK(!(client->outlier.failure_on.errors >> SQ_E_CONFLICT & 1));
     release();
     check_refused(
         "system: {model: raft}\nload: {a: {rate: 1/s}}\n"
@@ -746,8 +746,8 @@ TEST(scenario, client_policies_are_read_key_by_key)
     CHECK_EQUAL(client->breaker.calls_min, 20);
     CHECK_EQUAL(client->breaker.open_ns, 5 * NS_PER_S);
     CHECK_EQUAL(client->breaker.trial_calls, 3);
-    CHECK_EQUAL(client->breaker.failure_on, UINT64_C(1) << SQ_E_TIMEOUT | UINT64_C(1)
-                                                                              << SQ_E_OVERLOADED);
+    CHECK_EQUAL(client->breaker.failure_on.errors,
+                UINT64_C(1) << SQ_E_TIMEOUT | UINT64_C(1) << SQ_E_OVERLOADED);
     CHECK_EQUAL(client->limits.connections, 1);
     CHECK_EQUAL(client->limits.pending, 2);
     CHECK_EQUAL(client->limits.requests, 3);

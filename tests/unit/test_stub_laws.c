@@ -148,7 +148,7 @@ static struct spec_client policy_breaker(bool only_retries, uint32_t failure_sha
                                            .slow_ns = 60 * S,
                                            .open_ns = 10 * S,
                                            .trial_calls = 10,
-                                           .failure_on = ~UINT64_C(1)};
+                                           .failure_on.errors = ~UINT64_C(1)};
     return policy;
 }
 

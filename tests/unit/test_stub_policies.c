@@ -321,7 +321,7 @@ static struct spec_breaker breaker_of(uint32_t window, int64_t open_ns)
                                  .slow_ns = 60 * S,
                                  .open_ns = open_ns,
                                  .trial_calls = 1,
-                                 .failure_on = ~UINT64_C(1)};
+                                 .failure_on.errors = ~UINT64_C(1)};
 }
 
 TEST(stub_policies, an_open_breaker_ends_calls_at_once_and_definitely)
@@ -363,7 +363,7 @@ TEST(stub_policies, time_outs_open_the_breaker_and_redirects_and_fatal_answers_d
 {
     struct spec_client policy = policy_plain();
     policy.breaker = breaker_of(1, 10 * S);
-    policy.breaker.failure_on = mask_of(SQ_E_TIMEOUT);
+    policy.breaker.failure_on.errors = mask_of(SQ_E_TIMEOUT);
     policy.redirects_max = 1;
     struct bench *bench = bench_new(2, policy, 1);
     struct script conflict = SCRIPT(HINT(1), SAY(SQ_E_CONFLICT));

@@ -344,7 +344,7 @@ TEST(transparent, the_breaker_hears_nothing)
                                            .slow_ns = INT64_MAX,
                                            .open_ns = 10 * S,
                                            .trial_calls = 1,
-                                           .failure_on = mask_of(SQ_E_OVERLOADED)};
+                                           .failure_on.errors = mask_of(SQ_E_OVERLOADED)};
     struct bench *bench = narrow_bench(2, policy);
     fill(bench, 0, 100 * MS);
     call(bench, SCRIPT(SAY(SQ_OK)));

@@ -131,11 +131,7 @@ static void put_outliers(struct import *import, struct outline *client,
     outline_put(detection, "consecutiveErrors", "5", "Istio's default (destination_rule.proto)");
     outline_put(detection, "panicThreshold", "0%", "Istio's default (cluster_traffic_policy.go)");
     import_copy(import, detection, "consecutiveErrors", is_off ? gateway : errors, IMPORT_COUNT);
-    if (is_off) {
-        outline_put(detection, "failureOn",
-                    "[timeout, temporarily-unavailable, overloaded, connection-refused]",
-                    "gateway errors");
-    }
+    proxy_put_ejection(detection, is_off);
     import_fields(import, outliers, detection, fields, ARRAY_COUNT(fields));
     import_miss(import, import_find(outliers, "consecutiveErrors"),
                 "Istio no longer reads this key (cluster_traffic_policy.go)");

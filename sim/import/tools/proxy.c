@@ -8,10 +8,17 @@
 
 #define LIMIT_MAX 100000000 /* the highest limit of the scenario format */
 
-/* retry_state_impl.cc, wouldRetryFromReset: reset, 5xx and gateway-error retry every reset. That
- * includes a failed connection and a per-try timeout. */
-#define RESETS "crash, timeout, connection-refused"
+/* retry_state_impl.cc, wouldRetryFromReset: reset, 5xx and gateway-error retry every attempt
+ * without a response. That includes a failed connection, a refused stream and a per-try timeout. */
+#define SILENT "connection-refused, reset, timeout"
 #define BUSY   "temporarily-unavailable, overloaded"
+
+/* What a condition matches. Models and plugins respond with errors instead of HTTP statuses. */
+struct matches {
+    const char *errors;
+    const char *statuses;
+    const char *endings;
+};
 
 void proxy_put_timeout(struct import *import, struct outline *client, const char *key,
                        const struct yaml_node *node)
@@ -32,36 +39,53 @@ void proxy_put_attempts(struct import *import, struct outline *retry, const stru
     }
 }
 
-static const char *with_condition(struct import *import, const char *list, const char *word,
-                                  const struct yaml_node *node)
+static const char *joined(struct import *import, const char *list, const char *more)
+{
+    return arena_printf(import->arena, "%s%s%s", list, *list != '\0' && *more != '\0' ? ", " : "",
+                        more);
+}
+
+/* False: the word means nothing here. */
+static bool add_condition(struct import *import, struct matches *all, const char *word,
+                          const struct yaml_node *node)
 {
     static const struct {
         const char *word;
-        const char *ours;
-    } words[] = {{"5xx", RESETS ", " BUSY ", not-leader, EIO, ENOSPC"},
-                 {"gateway-error", RESETS ", " BUSY},
-                 {"reset", RESETS},
-                 {"reset-before-request", "connection-refused"},
-                 {"connect-failure", "connection-refused"},
-                 {"refused-stream", "refused-stream"},
-                 {"retriable-4xx", "txn-conflict"},
-                 {"cancelled", "abort"},
-                 {"deadline-exceeded", "timeout"},
-                 {"internal", "EIO"},
-                 {"resource-exhausted", "overloaded"},
-                 {"unavailable", "temporarily-unavailable"},
-                 {"409", "txn-conflict"},
-                 {"429", "overloaded"},
-                 {"500", "crash, EIO, ENOSPC"},
-                 {"503", BUSY}};
+        struct matches matches;
+    } words[] = {
+        {"5xx",
+         {"crash, timeout, " BUSY ", not-leader, EIO, ENOSPC, refused-stream", "5xx", SILENT}},
+        {"gateway-error", {"timeout, " BUSY ", refused-stream", "502, 503, 504", SILENT}},
+        {"reset", {"refused-stream", "", SILENT}},
+        {"reset-before-request", {"", "", "connection-refused"}},
+        {"connect-failure", {"", "", "connection-refused"}},
+        {"refused-stream", {"refused-stream", "", ""}},
+        {"retriable-4xx", {"txn-conflict", "409", ""}},
+        {"cancelled", {"abort", "", ""}},
+        {"deadline-exceeded", {"timeout", "", ""}},
+        {"internal", {"EIO", "", ""}},
+        {"resource-exhausted", {"overloaded", "", ""}},
+        {"unavailable", {"temporarily-unavailable", "", ""}},
+        {"409", {"txn-conflict", "409", ""}},
+        {"429", {"overloaded", "429", ""}},
+        {"500", {"crash, EIO, ENOSPC", "500", ""}},
+        {"503", {BUSY, "503", ""}},
+        {"504", {"timeout", "504", ""}}};
+    const struct matches status = {"", word, ""};
+    const bool is_status =
+        text_glob("???", word) && strspn(word, "0123456789") == 3 && *word >= '2' && *word <= '5';
+    const struct matches *own = is_status ? &status : nullptr;
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
-        if (strcmp(words[i].word, word) == 0) {
-            return arena_printf(import->arena, "%s%s%s", list, *list == '\0' ? "" : ", ",
-                                words[i].ours);
-        }
+        own = strcmp(words[i].word, word) == 0 ? &words[i].matches : own;
     }
-    import_miss(import, node, "no simulated error corresponds to '%s'", word);
-    return list;
+    if (own == nullptr) {
+        import_miss(import, node, "no simulated error corresponds to '%s'", word);
+        return false;
+    }
+    *all = (struct matches){joined(import, all->errors, own->errors),
+                            joined(import, all->statuses, own->statuses),
+                            joined(import, all->endings, own->endings)};
+    return true;
 }
 
 void proxy_put_conditions(struct import *import, struct outline *retry,
@@ -69,18 +93,34 @@ void proxy_put_conditions(struct import *import, struct outline *retry,
 {
     const char *text = import_value(import, words, IMPORT_TEXT);
     char *rest = arena_strdup(import->arena, text == NULL ? "" : text);
-    const char *list = "";
+    struct matches all = {"", "", ""};
+    bool has_any = false;
     for (char *word = strsep(&rest, ", \n"); word != NULL; word = strsep(&rest, ", \n")) {
         const bool has_codes = strcmp(word, "retriable-status-codes") == 0;
         for (uint32_t i = 0; has_codes && i < import_length(codes); i++) {
             const char *code = import_value(import, codes->items[i], IMPORT_COUNT);
-            list = code == NULL ? list : with_condition(import, list, code, codes->items[i]);
+            has_any |= code != NULL && add_condition(import, &all, code, codes->items[i]);
         }
-        list = has_codes || *word == '\0' ? list : with_condition(import, list, word, words);
+        has_any |= !has_codes && *word != '\0' && add_condition(import, &all, word, words);
     }
-    if (*list != '\0') {
-        import_put(import, retry, "retryOn", import_unique(import, list), words)->remark = text;
+    if (has_any) {
+        import_put(import, retry, "retryOn", import_unique(import, all.errors), words)->remark =
+            text;
+        import_put(import, retry, "retryOnStatus", import_unique(import, all.statuses), words);
+        import_put(import, retry, "retryOnNoResponse", import_unique(import, all.endings), words);
     }
+}
+
+void proxy_put_ejection(struct outline *detection, bool has_only_gateway_errors)
+{
+    outline_put(detection, "alwaysEjectOne", "false",
+                "so 10% eject none of fewer than 10 hosts (outlier_detection_impl.cc)");
+    if (has_only_gateway_errors) {
+        outline_put(detection, "failureOn", "[timeout, " BUSY ", connection-refused]",
+                    "gateway errors");
+    }
+    outline_put(detection, "failureOnStatus", has_only_gateway_errors ? "[502, 503, 504]" : "[5xx]",
+                nullptr);
 }
 
 void proxy_put_backoff(struct import *import, struct outline *retry, const struct yaml_node *base)
@@ -171,7 +211,8 @@ static void put_outliers(struct import *import, struct outline *client,
         {"interval", "interval", IMPORT_DURATION},
         {"base_ejection_time", "baseEjectionTime", IMPORT_DURATION},
         {"max_ejection_time", "maxEjectionTime", IMPORT_DURATION},
-        {"max_ejection_percent", "maxEjectionPercent", IMPORT_PERCENT}};
+        {"max_ejection_percent", "maxEjectionPercent", IMPORT_PERCENT},
+        {"always_eject_one_host", "alwaysEjectOne", IMPORT_FLAG}};
     const struct yaml_node *outliers = import_mapping(import, cluster, "outlier_detection");
     if (outliers == NULL) {
         return;
@@ -184,6 +225,7 @@ static void put_outliers(struct import *import, struct outline *client,
     struct outline *detection = outline_at(client, "outlierDetection");
     import_put(import, detection, "enabled", "true", outliers)->remark =
         "by consecutive errors only; Envoy also ejects by success rate";
+    proxy_put_ejection(detection, false);
     import_fields(import, outliers, detection, fields, ARRAY_COUNT(fields));
     import_copy(import, detection, "panicThreshold",
                 percent_of(import_find(cluster, "common_lb_config"), "healthy_panic_threshold"),

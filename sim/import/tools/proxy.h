@@ -14,6 +14,8 @@ void proxy_put_attempts(struct import *import, struct outline *retry, const stru
 /* Converts retry_on, and the list of status codes that it may refer to. */
 void proxy_put_conditions(struct import *import, struct outline *retry,
                           const struct yaml_node *words, const struct yaml_node *codes);
+/* Sets which attempts count for an ejection, and the limit on ejections. */
+void proxy_put_ejection(struct outline *detection, bool has_only_gateway_errors);
 /* Sets the initial backoff, and Envoy's default maximum for it. */
 void proxy_put_backoff(struct import *import, struct outline *retry, const struct yaml_node *base);
 /* Converts the number of retries and the backoff of an Envoy retry_policy. */

@@ -3,6 +3,7 @@
  * Reads a caller's policy: timeouts, retries, and limits on sending. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/build/build_http.h"
 #include "sim/input/language.h"
 #include "sim/input/lint/no_effect.h"
 
@@ -167,6 +168,12 @@ static const struct schema_key breaker_keys[] = {
      .initial = FAULTY,
      .description = "Errors that count as failures. Other statuses count as successes",
      .example = "[timeout, overloaded]"},
+    {.name = "failureOnStatus",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .description = "HTTP statuses that count as failures, such as 503 or 5xx. By default, "
+                    "each status stands for one of the errors in 'failureOn'",
+     .example = "[5xx]"},
 };
 static const struct schema_object breaker_object = OBJECT("circuitBreaker", breaker_keys);
 
@@ -326,10 +333,15 @@ static const struct schema_key outlier_keys[] = {
     {.name = "maxEjectionPercent",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description = "Maximum percentage of nodes ejected at the same time. The client can always "
-                    "eject one node, even if that exceeds the percentage (like "
+     .description = "Maximum percentage of nodes ejected at the same time (like "
                     "max_ejection_percent in Envoy and gRPC, default 10%)",
      .example = "50%"},
+    {.name = "alwaysEjectOne",
+     .type = SCHEMA_BOOLEAN,
+     .description = "Eject one node even if that exceeds 'maxEjectionPercent', as gRPC does. The "
+                    "default is true. With the retry presets of Envoy and Istio it is false, so "
+                    "their 10% eject none of fewer than 10 nodes",
+     .example = "false"},
     {.name = "panicThreshold",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
@@ -345,6 +357,12 @@ static const struct schema_key outlier_keys[] = {
      .initial = FAULTY,
      .description = "Errors that count as a failed attempt. Other statuses count as successes",
      .example = "[timeout, connection-refused]"},
+    {.name = "failureOnStatus",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .description = "HTTP statuses that count as failures, such as 503 or 5xx. By default, "
+                    "each status stands for one of the errors in 'failureOn'",
+     .example = "[5xx]"},
 };
 static const struct schema_object outlier_object = OBJECT("outlierDetection", outlier_keys);
 
@@ -585,7 +603,7 @@ static void read_breaker(struct build *build, struct view view, struct spec_clie
         .slow_ns = view_number(view, "slowCallDurationThreshold", 0),
         .open_ns = view_number(view, "waitDurationInOpenState", 1),
         .trial_calls = (uint32_t)view_number(view, "permittedNumberOfCallsInHalfOpenState", 1),
-        .failure_on = build_statuses(view, "failureOn"),
+        .failure_on = build_http_failures(build, view),
     };
     if (client->breaker.failure_share == 0 || client->breaker.slow_share == 0) {
         bool is_failure = client->breaker.failure_share == 0;
@@ -641,8 +659,10 @@ static void read_pacing(struct build *build, struct view view, struct spec_clien
     }
 }
 
-static void read_outlier(struct build *build, struct view view, struct spec_client *client)
+static void read_outlier(struct build *build, struct view of_client, struct spec_client *client)
 {
+    const struct view view = view_at(of_client, "outlierDetection");
+    const bool is_proxy = build_http_is_proxy(view_at(of_client, "retry"));
     client->outlier = (struct spec_outlier){
         .is_enabled = view_number(view, "enabled", 0) == 1,
         .errors = (uint32_t)view_number(view, "consecutiveErrors", 1),
@@ -650,8 +670,9 @@ static void read_outlier(struct build *build, struct view view, struct spec_clie
         .base_ns = view_number(view, "baseEjectionTime", 1),
         .longest_ns = view_number(view, "maxEjectionTime", 1),
         .share_max = build_share(build, view, "maxEjectionPercent"),
+        .ejects_one = view_number(view, "alwaysEjectOne", is_proxy ? 0 : 1) == 1,
         .panic_share = build_share(build, view, "panicThreshold"),
-        .failure_on = build_statuses(view, "failureOn"),
+        .failure_on = build_http_failures(build, view),
     };
 }
 
@@ -715,7 +736,7 @@ void build_client(struct build *build, struct view view, struct spec_client *cli
     build_retry(build, view_at(view, "retry"), client);
 #define READ_POLICY(name, key, description) read_##name(build, view_at(view, key), client);
     POLICIES(READ_POLICY)
-    read_outlier(build, view_at(view, "outlierDetection"), client);
+    read_outlier(build, view, client);
     build_connection(view_at(view, "connection"), &client->connection);
     read_queue(build, view, client);
     limit_timeout(build, view, client);

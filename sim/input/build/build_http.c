@@ -203,8 +203,37 @@ static const char *preset_statuses(struct build *build, struct view retry)
     return usual != NULL && yaml_is_same(usual, view_node(retry, "retryOn")) ? list : NULL;
 }
 
+struct spec_failures build_http_failures(struct build *build, struct view view)
+{
+    struct spec_failures failures = {.errors = build_statuses(view, "failureOn"),
+                                     .has_statuses = view_has(view, "failureOnStatus")};
+    read_statuses(build, view, "failureOnStatus", &failures.statuses);
+    return failures;
+}
+
+static bool has_preset(struct view retry, const char *pattern)
+{
+    return view_has(retry, "preset") && text_glob(pattern, view_text(retry, "preset"));
+}
+
+bool build_http_is_proxy(struct view retry)
+{
+    return has_preset(retry, "envoy*") || has_preset(retry, "istio*");
+}
+
+/* Istio's `unavailable` is a gRPC status in a response, and no broken connection. */
+static void read_endings(struct build *build, struct view retry, struct spec_client *client)
+{
+    const bool is_written = view_has(retry, "retryOnNoResponse");
+    const bool is_istio = has_preset(retry, "istio*") && preset_statuses(build, retry) != nullptr;
+    client->has_endings = is_written || is_istio;
+    client->retry_endings = is_written ? (uint32_t)build_statuses(retry, "retryOnNoResponse")
+                                       : 1U << SPEC_ENDING_REFUSED;
+}
+
 void build_http_retries(struct build *build, struct view retry, struct spec_client *client)
 {
+    read_endings(build, retry, client);
     client->retry_on_http = (struct spec_http_statuses){{0}};
     const char *name = view_text(retry, "preset");
     const struct preset *preset = name != NULL ? preset_find(name) : NULL;
@@ -417,7 +446,8 @@ static struct spec_http_request read_request(struct build *build, struct view vi
     read_content(build, view, &request);
     read_statuses(build, view, "success", &request.success);
     read_statuses(build, view, "notLeader", &request.not_leader);
-    if (!view_has(view, "success")) {
+    request.has_own_success = view_has(view, "success");
+    if (!request.has_own_success) {
         spec_http_add(&request.success, 200, request.operation == SPEC_HTTP_OTHER ? 399 : 299);
         if (build_session_is(view, "insert")) {
             spec_http_add(&request.success, 303, 303);
@@ -622,6 +652,22 @@ static bool has_http_group(const struct run_spec *spec)
 
 /* --------------------------------------------------------------------------------------- loads */
 
+/* A proxy's policy describes its HTTP and its gRPC traffic, so it suits any target. */
+static void check_status_keys(struct build *build, struct view client)
+{
+    static const char *const keys[][2] = {{"retry", "retryOnStatus"},
+                                          {"circuitBreaker", "failureOnStatus"},
+                                          {"outlierDetection", "failureOnStatus"}};
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        const struct view view = view_at(client, keys[i][0]);
+        if (view_has(view, keys[i][1]) && !has_http_group(build->spec) &&
+            !build_http_is_proxy(view_at(client, "retry"))) {
+            build_complain(build, view, keys[i][1], MISTAKE_MISSING_PREREQUISITE,
+                           "'%s' requires a group with the option 'protocol: http'", keys[i][1]);
+        }
+    }
+}
+
 void build_http_requests(struct build *build, struct view view, struct spec_load *load)
 {
     static const struct spec_http_request root = {
@@ -639,11 +685,7 @@ void build_http_requests(struct build *build, struct view view, struct spec_load
                                "'%s' requires a target with the option 'protocol: http'", keys[i]);
             }
         }
-        const struct view retry = view_at(view_at(view, "client"), "retry");
-        if (view_has(retry, "retryOnStatus") && !has_http_group(spec)) {
-            build_complain(build, retry, "retryOnStatus", MISTAKE_MISSING_PREREQUISITE,
-                           "'retryOnStatus' requires a group with the option 'protocol: http'");
-        }
+        check_status_keys(build, view_at(view, "client"));
         if (view_has(view_at(view, "replay"), "http") && !has_http_group(spec)) {
             build_complain(build, view_at(view, "replay"), "http", MISTAKE_MISSING_PREREQUISITE,
                            "'http' requires a target with the option 'protocol: http'");

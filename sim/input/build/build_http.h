@@ -10,7 +10,12 @@ extern const struct schema_object http_request_object;
 
 /* Reads `requests`. The load's target and workload must have been read. */
 void build_http_requests(struct build *build, struct view view, struct spec_load *load);
-/* Sets the HTTP statuses that a client retries. client->retry_on must have been read. */
+/* Reads `failureOn` and `failureOnStatus`. */
+struct spec_failures build_http_failures(struct build *build, struct view view);
+/* True if the retry policy has a preset of Envoy or Istio. */
+bool build_http_is_proxy(struct view retry);
+/* Sets the HTTP statuses and the endings that a client retries. client->retry_on must have been
+ * read. */
 void build_http_retries(struct build *build, struct view retry, struct spec_client *client);
 
 #endif

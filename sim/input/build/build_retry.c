@@ -269,6 +269,16 @@ static const struct schema_key retry_keys[] = {
                     "of the preset's real client. If you set 'retryOn', the default follows from "
                     "it: 'overloaded' stands for 429 and 503, and 'crash' for other 5xx statuses",
      .example = "[502, 503, 504]"},
+    {.name = "retryOnNoResponse",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_CHOICE,
+     .choices = "connection-refused|reset|timeout", /* as enum spec_ending */
+     .description =
+         "Attempts without a response that are retried. 'reset' is a connection that ends "
+         "while the request is in flight. With this key, 'retryOn' applies only to "
+         "responses. Without it, a reset is the error temporarily-unavailable, or crash "
+         "for an HTTP write",
+     .example = "[connection-refused, reset]"},
     {.name = "elsewhere",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
