@@ -11,7 +11,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 1500ms}
 load:
-  app: {workload: {recordCount: 20, requestDistribution: zipfian, valueFormat: number}}
+  app: {workload: {recordCount: 20, requestDistribution: ycsb, valueFormat: number}}
 faults:
   - {name: restart, kind: NodeChaos, action: kill, gracePeriod: 200ms, selector: {node: db-2}, at: 200ms, duration: 300ms}
   - {name: crash, kind: NodeChaos, action: kill, when: {io: "*postmaster.pid", count: 1, selector: {node: db-2}},

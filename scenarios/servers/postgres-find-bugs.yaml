@@ -29,7 +29,7 @@ faultMix: {skip: [load-surge-new-leader]}  # it would start 40 client processes 
 faults: []
 load:
   # A closed loop needs few client processes, even while the server does not respond.
-  app: {rate: null, vus: 2, thinkTime: 45ms, workload: {recordCount: 100, requestDistribution: zipfian, deletes: 15%}}
+  app: {rate: null, vus: 2, thinkTime: 45ms, workload: {recordCount: 100, requestDistribution: ycsb, deletes: 15%}}
   large: {rate: 1/s, arrivals: poisson, target: app, workload: {recordCount: 5, updateProportion: 100%, valueSize: 200KiB, valueFormat: text}}
 knownDefects:
   - {signature: 'process.runs * lock file "postmaster.pid" is empty', library: postgres ..17, reason: see postgres-empty-lock-file}

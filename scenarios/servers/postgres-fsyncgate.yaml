@@ -13,7 +13,7 @@ system:
   groups:
     db: {nodes: 1}
 load:
-  app: {rate: 40/s, duration: 1s, workload: {recordCount: 20, requestDistribution: zipfian, valueFormat: number}}
+  app: {rate: 40/s, duration: 1s, workload: {recordCount: 20, requestDistribution: ycsb, valueFormat: number}}
 faults:
   # The first fsync of the table's file fails.
   - {name: eio, kind: IOChaos, action: fault, path: data/base/5/16384, methods: [fsync], when: {fsync: data/base/5/16384}, duration: 1ms}

@@ -38,7 +38,7 @@ load:
   users:
     rate: 10/s
     # A few keys are hot, so reads meet recent writes. Most are cold, so they still hold old data at the end.
-    workload: {recordCount: 200, requestDistribution: zipfian}
+    workload: {recordCount: 200, requestDistribution: ycsb}
     requests:
       # REPLACE. A 307 or 308 leads the client to the leader. `notLeader` lists other statuses of followers,
       # but only those that prove that the request had no effect.

@@ -56,6 +56,26 @@ struct zipf zipf_cache_find(struct zipf_cache *cache, uint32_t count, uint32_t t
     return law->zipf;
 }
 
+static bool are_coprime(uint64_t one, uint64_t other)
+{
+    while (other != 0) {
+        const uint64_t rest = one % other;
+        one = other;
+        other = rest;
+    }
+    return one == 1;
+}
+
+/* Steps of the golden ratio spread any number of ranks evenly. They must reach each key once. */
+static uint64_t spreading_stride(uint32_t count)
+{
+    uint64_t stride = (count * UINT64_C(0x9e3779b9)) >> 32;
+    while (!are_coprime(count, stride)) {
+        stride++;
+    }
+    return stride;
+}
+
 void keys_init(struct keys *keys, const struct spec_load *spec, struct zipf_cache *cache)
 {
     *keys = (struct keys){.count = spec->record_count, .limit = spec->record_count};
@@ -63,6 +83,7 @@ void keys_init(struct keys *keys, const struct spec_load *spec, struct zipf_cach
         scrambled_zipf_init(&keys->scrambled, spec->record_count, spec->zipf_theta_milli);
     } else if (spec->zipf_theta_milli > 0) {
         keys->ranked = zipf_cache_find(cache, spec->record_count, spec->zipf_theta_milli);
+        keys->stride = spec->is_permuted ? spreading_stride(spec->record_count) : 1;
     }
 }
 
@@ -71,7 +92,8 @@ static uint64_t draw_any(const struct keys *keys, struct rng *rng)
     if (keys->scrambled.count > 0) {
         return scrambled_zipf_sample(&keys->scrambled, rng);
     }
-    return keys->ranked.count > 0 ? zipf_sample(&keys->ranked, rng) : rng_below(rng, keys->count);
+    return keys->ranked.count > 0 ? zipf_sample(&keys->ranked, rng) * keys->stride % keys->count
+                                  : rng_below(rng, keys->count);
 }
 
 uint64_t keys_draw(const struct keys *keys, struct rng *rng)

@@ -13,6 +13,7 @@ struct keys {
     uint32_t count;
     uint32_t limit;                  /* at most `count`; a larger key is reduced modulo it */
     struct zipf ranked;              /* count is 0 if unused */
+    uint64_t stride;                 /* between the keys of two ranks in `ranked` */
     struct scrambled_zipf scrambled; /* count is 0 if unused */
 };
 

@@ -11,7 +11,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/err.h"
 
-#define RESULTS_FORMAT 3
+#define RESULTS_FORMAT 4
 
 struct results;
 struct run_bundle;
@@ -20,7 +20,7 @@ struct run_bundle;
  * transaction, and creates the tables of an empty one. A reader continues with a temporary copy.
  * False: it is no results file, a later release has written it, or there is no space. */
 [[nodiscard]] bool migrate_results(struct results *results, struct err *err);
-/* Returns the stored text of a scenario in today's format, or `yaml` itself. */
+/* Returns the scenario that an earlier format has stored in today's form, or `yaml` itself. */
 const char *migrate_scenario(const char *yaml, struct arena *arena);
 void migrate_bundle(struct run_bundle *bundle, struct arena *arena);
 

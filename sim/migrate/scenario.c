@@ -121,7 +121,7 @@ static const struct yaml_node *rewrite(struct arena *arena, const struct yaml_no
                                          : node;
 }
 
-const char *migrate_scenario(const char *yaml, struct arena *arena)
+static const char *from_first_format(const char *yaml, struct arena *arena)
 {
     const struct yaml_node *tree =
         text_glob("squall: 1\n*", yaml) ? migrate_parse(yaml, arena) : nullptr;
@@ -135,9 +135,29 @@ const char *migrate_scenario(const char *yaml, struct arena *arena)
     return text_finish(&text, arena);
 }
 
+/* `zipfian` was the name of `ycsb`. Stored text has a fixed layout, and its comments must stay. */
+const char *migrate_scenario(const char *yaml, struct arena *arena)
+{
+    static const char key[] = "\n      requestDistribution: ";
+    static const char old[] = "zipfian\n";
+    yaml = from_first_format(yaml, arena);
+    for (const char *at = strstr(yaml, key); at != nullptr; at = strstr(at, key)) {
+        at += strlen(key);
+        if (strncmp(at, old, strlen(old)) == 0) {
+            const int length = (int)(at - yaml);
+            yaml = arena_printf(arena, "%.*sycsb\n%s", length, yaml, at + strlen(old));
+            at = yaml + length;
+        }
+    }
+    return yaml;
+}
+
 void migrate_bundle(struct run_bundle *bundle, struct arena *arena)
 {
-    bundle->scenario = migrate_scenario(bundle->scenario, arena);
+    constexpr uint64_t FIRST_ENGINE_WITH_YCSB = 39;
+    if (bundle->engine < FIRST_ENGINE_WITH_YCSB) {
+        bundle->scenario = migrate_scenario(bundle->scenario, arena);
+    }
     /* The bundles of 0.4.0 name no architecture. They have CPU features only on x86-64. */
     if (bundle->architecture[0] == '\0') {
         bundle->architecture =

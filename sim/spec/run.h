@@ -274,7 +274,8 @@ struct spec_load {
     uint32_t record_count;      /* keys */
     uint32_t writes_per_key;    /* before a new key takes its place; 0 = it stays */
     uint32_t zipf_theta_milli;  /* 0 = uniform */
-    bool is_scrambled;          /* the Zipf law's hot keys lie apart, as in YCSB */
+    bool is_scrambled;          /* ranks among 10 billion are hashed to the keys, as in YCSB */
+    bool is_permuted;           /* the Zipf law's hot keys lie apart */
     bool is_latest;             /* its hottest key is the one that was inserted last */
     uint64_t update_proportion; /* what this and the next three leave are reads */
     uint64_t insert_proportion;

@@ -657,6 +657,18 @@ TEST(load, keys_are_uniform_or_zipf)
     }
     CHECK(hottest > 330); /* 3.9 % of 10,000 */
     CHECK(hottest < 450);
+    bench->loads[0].record_count = 10;
+    bench->loads[0].zipf_theta_milli = 1000;
+    bench->loads[0].is_scrambled = false;
+    bench->loads[0].is_permuted = true;
+    bench_run(bench, 8);
+    uint32_t permuted[10] = {0};
+    for (uint32_t i = 0; i < bench_count(bench); i++) {
+        permuted[bench_at(bench, i)->key]++;
+    }
+    for (uint32_t rank = 0; rank < 10; rank++) {
+        CHECK_EQUAL(permuted[rank * 7 % 10], zipf[rank]);
+    }
     bench_free(bench);
 }
 

@@ -64,6 +64,10 @@ TEST(migrate, a_scenario_keeps_the_defaults_of_its_format)
         CHECK_TEXT(flow_of(text, &arena), flow_of(wanted, &arena));
         CHECK(migrate_scenario(text, &arena) == text);
     }
+    CHECK_TEXT(
+        migrate_scenario("# mark\nload:\n  a:\n    workload:\n      requestDistribution: zipfian\n",
+                         &arena),
+        "# mark\nload:\n  a:\n    workload:\n      requestDistribution: ycsb\n");
     const char *damaged = "squall: 1\n[";
     CHECK(migrate_scenario(damaged, &arena) == damaged);
     arena_release(&arena);

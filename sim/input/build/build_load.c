@@ -295,17 +295,18 @@ static void read_read_back(struct build *build, struct view view, struct spec_lo
 
 static void read_workload(struct build *build, struct view view, struct spec_load *load)
 {
-    enum { UNIFORM, ZIPFIAN, LATEST };
-    const int64_t law = view_number(view, "requestDistribution", ZIPFIAN);
+    enum { UNIFORM, ZIPFIAN, LATEST, YCSB };
+    const int64_t law = view_number(view, "requestDistribution", YCSB);
     load->workload = (enum spec_workload)view_number(view, "type", SPEC_WORKLOAD_REGISTER);
     load->record_count = (uint32_t)view_number(view, "recordCount", 1);
     load->zipf_theta_milli = law == UNIFORM ? 0 : (uint32_t)view_number(view, "zipfTheta", 0);
     load->is_latest = law == LATEST;
-    load->is_scrambled = law != LATEST && view_number(view, "scrambled", 0) == 1;
+    load->is_scrambled = law == YCSB && view_number(view, "scrambled", 0) == 1;
+    load->is_permuted = law == ZIPFIAN && view_number(view, "scrambled", 0) == 1;
     if (load->is_scrambled && load->zipf_theta_milli >= 1000) {
         build_complain(build, view, "zipfTheta", MISTAKE_TOO_LARGE,
-                       "zipfTheta: YCSB's scrambled distribution needs a value below 1: write "
-                       "'scrambled: false' to use a larger skew");
+                       "zipfTheta: YCSB's distribution needs a value below 1: write "
+                       "'requestDistribution: zipfian' to use a larger skew");
     }
     if (load->is_latest && load->workload != SPEC_WORKLOAD_REGISTER) {
         build_complain(build, view, "requestDistribution", MISTAKE_MISSING_PREREQUISITE,

@@ -60,11 +60,14 @@ static const struct schema_key workload_keys[] = {
      .example = "10000"},
     {.name = "requestDistribution",
      .type = SCHEMA_CHOICE,
-     .choices = "uniform|zipfian|latest",
-     .initial = "zipfian",
-     .description = "Distribution of accesses over the data keys. With 'latest', the distribution "
-                    "is Zipfian and the most recently inserted keys are the most popular, as in "
-                    "workload D of the YCSB benchmark",
+     .choices = "uniform|zipfian|latest|ycsb",
+     .initial = "ycsb",
+     .description = "Distribution of accesses over the data keys. 'zipfian' follows Zipf's law, so "
+                    "the most popular of 1000 keys gets 13% of the operations. 'ycsb' is the "
+                    "flatter distribution that the YCSB benchmark calls zipfian, in which that key "
+                    "gets 4%. It hashes ranks among 10 billion to the keys. With 'latest', the "
+                    "distribution is Zipfian and the most recently inserted keys are the most "
+                    "popular, as in YCSB's workload D",
      .example = "uniform"},
     {.name = "zipfTheta",
      .type = SCHEMA_DECIMAL,
@@ -78,11 +81,8 @@ static const struct schema_key workload_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
      .description =
-         "Spread the most popular keys of the Zipfian distribution over the whole key range, as "
-         "the YCSB benchmark does. squall samples from a Zipfian distribution over 10 billion "
-         "numbers, and hashes the result to a key. Scrambling also reduces the skew. The most "
-         "popular of 1000 keys then gets 4% of the operations. Without scrambling, key 0 is the "
-         "most popular (13%), followed by key 1",
+         "Spread the most popular keys over the whole key range. Without that, key 0 is the most "
+         "popular, followed by key 1, and 'ycsb' equals 'zipfian'",
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
@@ -198,7 +198,8 @@ static const struct schema_key replay_keys[] = {
      .type = SCHEMA_TEXT,
      .description =
          "Path of the access log, relative to the scenario file. The log is either a CSV file or a "
-         "web server log in Common or Combined Log Format. In a web server log, each URL path "
+         "web server log in Common or Combined Log Format, or in HAProxy's HTTP format. In a web "
+         "server log, each URL path "
          "becomes a data key. A CSV file needs a header line and a column 'time'. Optional columns "
          "are 'key' (the data key), 'kind' (read, update or an HTTP method) and 'size' (the value "
          "size). The log may have at most 2000000 requests. Timestamps in the access log are taken "
