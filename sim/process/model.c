@@ -30,6 +30,8 @@
 #include "sim/process/host/watcher.h"
 #include "sim/process/protocol/kubelet.h"
 #include "sim/process/protocol/protocol.h"
+#include "sim/process/host/net/tls.h"
+#include "sim/host/program/request_window.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/setup.h"
 #include "sim/process/deploy/roles.h"
@@ -88,6 +90,7 @@ static const struct process_hooks hooks = {
     .on_console = protocol_console_received,
     .on_client_data = connection_received,
     .on_client_close = connection_closed,
+    .on_client_failure = connection_failed,
 };
 
 static enum sq_status boot(struct sq_env *env)
@@ -153,6 +156,7 @@ static void end(struct sq_env *env)
     }
     inspect_release(process_of(env));
     unix_bridge_end(process_of(env));
+    tls_release_all(process_of(env));
     launch_stop(process_of(env));
 }
 
@@ -173,6 +177,7 @@ static void broken(struct sq_env *, sq_node, enum sq_status)
 static void request(struct sq_env *env, const struct sq_request *request)
 {
     struct process *process = process_of(env);
+    process->client_round_trip_ns = request_round_trip_ns(env);
     traffic_set_request(env, request);
     protocol_request(process, request);
     traffic_set_request(env, NULL);
@@ -234,6 +239,7 @@ const char *models_refuse_program(const struct spec_program *options)
     missing = missing != NULL ? missing : health_refuse_image(options);
     missing = missing != NULL ? missing : setup_refuse(options);
     missing = missing != NULL ? missing : protocol_refuse(options);
+    missing = missing != NULL ? missing : tls_refuse(options);
     missing = missing != NULL ? missing : container_refuse(options);
     if (missing == NULL && spec_has_image(options)) {
         (void)sdk_library_pack();
@@ -246,7 +252,9 @@ uint64_t models_hash_program(const struct spec_program *options)
     /* The factor keeps two equal commands from cancelling each other. */
     const uint64_t programs =
         executable_hash(options, options->command) ^ 3 * executable_hash(options, options->upgrade);
-    const uint64_t hash = images_hash(options, setup_hash(options, programs));
+    uint64_t hash = images_hash(options, setup_hash(options, programs));
+    hash =
+        options->tls_certificate[0] != '\0' ? elf_deps_hash(options->tls_certificate, hash) : hash;
     return spec_has_image(options) ? sdk_library_hash(hash) : hash;
 }
 

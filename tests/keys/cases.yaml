@@ -1058,6 +1058,12 @@ exceptions:
   - keys: "load.*.requests* load.*.login* load.*.reaches client.retry.retryOnStatus"
     kinds: anywhere
     reason: They need an HTTP server, which tests/cli/engine/http.sh and http_records.sh have.
+  - keys: "client.*.failureOnStatus client.retry.retryOnNoResponse client.outlierDetection.alwaysEjectOne"
+    kinds: anywhere
+    reason: They need an HTTP server that ends attempts in several ways, which tests/cli/engine/endings.sh has.
+  - keys: "model.process.tls*"
+    kinds: anywhere
+    reason: They need a server with certificates, which tests/cli/engine/tls.sh has.
   - keys: client.retry.writes
     kinds: anywhere
     reason: It needs an overloaded HTTP server, which the scenario replicated-store-spike has.

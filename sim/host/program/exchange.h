@@ -10,6 +10,7 @@
 /* The caller sets the members up to `on_data`. It must outlive the node's process. */
 struct exchange {
     uint16_t port;
+    bool uses_tls;
     uint32_t number; /* selects the source address */
     struct sq_buffer request;
     void (*on_data)(struct exchange *exchange, const char *data, size_t size);

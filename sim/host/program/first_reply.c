@@ -70,7 +70,8 @@ static const char *explain_closes(const struct node *node)
     if (strcmp(state_of(node)->sign, FIRST_REPLY_CLOSES) != 0) {
         return "";
     }
-    return line[0] == '\0' ? ", as a port with TLS does"
+    const char *guess = node->program->uses_tls ? "" : ", as a port does that needs 'tls: true'";
+    return line[0] == '\0' ? guess
                            : arena_printf(&node->world->arena, ", and logged `%.200s`", line);
 }
 

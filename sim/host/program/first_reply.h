@@ -12,7 +12,7 @@
 
 #include "squall.h"
 
-#define FIRST_REPLY_NEEDS_TLS "has a port that needs TLS"
+#define FIRST_REPLY_NEEDS_TLS "has a port that needs the option 'tls: true'"
 #define FIRST_REPLY_CLOSES    "closed each connection without a reply"
 
 struct world;

@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#define USUALLY_NEEDS_TLS 1U /* beside a bit for each class of status */
 #define HTTP_NOT_MODIFIED 304
 
 #define THREAD_LIMIT_SUBJECT "clone (too many threads or processes)"
@@ -94,7 +95,21 @@ bool program_http_expects(struct sq_env *env, const struct spec_http_wire *wire,
     }
     uint8_t *usual = &load_usual_statuses(world->loads[wire->load])[wire->request];
     *usual |= program_has_had_fault(env) ? 0 : 1U << (status / 100);
-    return status / 100 != 3 || *usual != 1U << 2;
+    return status / 100 != 3 || (*usual & ~USUALLY_NEEDS_TLS) != 1U << 2;
+}
+
+/* A redirect that begins only after a fault is the page's failure. */
+bool program_http_needs_tls(struct sq_env *env, const struct spec_http_wire *wire, uint32_t status)
+{
+    const struct world *world = node_of(env)->world;
+    const struct spec_http_request *request =
+        &world->spec->loads[wire->load].requests[wire->request];
+    if (!request->doubts_redirects) {
+        return !request->has_own_success || !spec_http_has(&request->success, status);
+    }
+    uint8_t *usual = &load_usual_statuses(world->loads[wire->load])[wire->request];
+    *usual |= program_has_had_fault(env) ? 0 : USUALLY_NEEDS_TLS;
+    return *usual != 1U << 2;
 }
 
 bool program_note_response(struct sq_env *env, const struct spec_http_wire *wire,

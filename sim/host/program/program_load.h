@@ -22,6 +22,8 @@ bool program_http_is_aws(struct sq_env *env, const struct spec_http_wire *wire);
 struct session *program_http_session(struct sq_env *env, const struct spec_http_wire *wire);
 /* True if this status is a success of the request. Call it for every response. */
 bool program_http_expects(struct sq_env *env, const struct spec_http_wire *wire, uint32_t status);
+/* True if the request, which has got a redirect to HTTPS, should not take that as its response. */
+bool program_http_needs_tls(struct sq_env *env, const struct spec_http_wire *wire, uint32_t status);
 /* True once any fault of the run has begun. */
 bool program_has_had_fault(struct sq_env *env);
 /* True after the time limit, at which all faults heal. */

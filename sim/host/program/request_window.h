@@ -15,6 +15,10 @@ struct request_window {
 /* The window of the request that the node is handling. It is empty for squall's own requests. */
 struct request_window request_window_of(struct sq_env *env);
 
+/* How long one exchange of a handshake with that request's caller takes. It is 0 for squall's own
+ * requests, and if the caller's policy already simulates its handshakes. */
+int64_t request_round_trip_ns(struct sq_env *env);
+
 static inline bool request_window_has(struct request_window window, int64_t time_ns)
 {
     return window.seen_ns < time_ns && time_ns < window.arrival_ns;

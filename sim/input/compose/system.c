@@ -253,9 +253,9 @@ static const struct yaml_node *with_networks(struct compose_map *map,
 }
 
 /* The only TCP port of the container in a service's `ports`, or else in its `expose`. NULL: there
- * are none or several. Port 443 does not count, because squall's client does not speak TLS. */
+ * are none or several. Port 443 counts only with TLS. */
 static const struct yaml_node *only_port_of(struct compose_map *map,
-                                            const struct yaml_node *service)
+                                            const struct yaml_node *service, bool uses_tls)
 {
     static const char *const keys[] = {"ports", "expose"};
     const struct yaml_node *found = NULL;
@@ -269,7 +269,7 @@ static const struct yaml_node *only_port_of(struct compose_map *map,
             const char *protocol = is_long ? convert_text(item, "protocol") : strchr(text, '/');
             protocol = protocol == NULL ? "" : protocol + (*protocol == '/');
             if ((*protocol != '\0' && !text_is_same_word(protocol, "tcp")) ||
-                strcmp(port, "443") == 0) {
+                (!uses_tls && strcmp(port, "443") == 0)) {
                 continue;
             }
             if (port[strspn(port, "0123456789")] != '\0' ||
@@ -290,7 +290,8 @@ static const struct yaml_node *with_http_ports(struct compose_map *map,
         const struct yaml_node *group = groups->items[i];
         const struct yaml_node *options = convert_at(group, "options");
         const struct yaml_node *port =
-            only_port_of(map, yaml_find(map->services, convert_text(group, "name")));
+            only_port_of(map, yaml_find(map->services, convert_text(group, "name")),
+                         text_is_same_word(convert_text(options, "tls"), "true"));
         if (port != NULL && strcmp(port->text, "80") != 0 && convert_at(options, "port") == NULL &&
             text_is_same_word(convert_text(options, "protocol"), "http")) {
             options = convert_with(map->arena, options, "port", port);

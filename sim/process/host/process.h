@@ -29,6 +29,14 @@ struct process;
 struct connection;
 
 /* How host/ calls the parts above it. model.c connects these to deploy/ and protocol/. */
+/* Why a client has given up a connection with TLS. */
+enum client_failure {
+    CLIENT_FINE,
+    CLIENT_NO_TLS,   /* the server has sent other bytes */
+    CLIENT_REJECTED, /* it does not accept the client's certificate, or its lack of one */
+    CLIENT_ALERTED,  /* it has ended the connection for another reason */
+};
+
 struct process_hooks {
     /* Output for the node's log, or for the file of assertions. */
     void (*on_output)(struct process *process, struct shm_writer writer, bool is_assertions,
@@ -43,6 +51,9 @@ struct process_hooks {
     void (*on_client_data)(struct process *process, struct connection *client, const void *data,
                            size_t size);
     void (*on_client_close)(struct process *process, struct connection *client, bool is_reset);
+    /* It replaces on_client_close. */
+    void (*on_client_failure)(struct process *process, struct connection *client,
+                              enum client_failure failure);
 };
 
 struct process {
@@ -58,8 +69,10 @@ struct process {
     struct spawned *spawned;      /* a list (spawn.c) */
     uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
     struct streams *streams;
-    struct unix_bridge *bridges; /* a list */
-    struct dns_server *dns;      /* NULL until the first query */
+    struct ssl_ctx_st *tls_context; /* NULL until a client uses TLS */
+    int64_t client_round_trip_ns;   /* of the latest request */
+    struct unix_bridge *bridges;    /* a list */
+    struct dns_server *dns;         /* NULL until the first query */
     sq_timer timer;
     sq_time timer_at;
     const struct protocol_ops *protocol;

@@ -10,6 +10,7 @@
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/request_window.h"
 #include "sim/process/host/net/tcp.h"
+#include "sim/process/host/net/tls.h"
 
 #include <stdio.h>
 
@@ -51,6 +52,9 @@ static struct connection *connect_at(struct process *process, const struct proto
         connection->protocol = protocol;
         connection->socket = tcp_open_client(process, connection_port(process),
                                              shm_client_address(index), connection);
+        if (connection->socket != SHM_SOCKETS && tls_options(env)->uses_tls) {
+            tls_begin(process, connection->socket, (struct tls_start){});
+        }
         if (connection->socket != SHM_SOCKETS && protocol->opened != NULL) {
             protocol->opened(process, connection);
         }
@@ -87,10 +91,12 @@ bool connection_loses_session_request(struct process *process, uint64_t session)
            connection_loses_request(process, process->connections[index].closed_ns);
 }
 
-uint32_t connection_room(const struct process *process, const struct connection *connection)
+uint32_t connection_room(struct process *process, const struct connection *connection)
 {
     SHM_ASSERT(connection->socket < SHM_SOCKETS);
-    return SHM_RING - shm_unread(&process->shm->net.socket[connection->socket]);
+    const uint32_t used = shm_unread(&process->shm->net.socket[connection->socket]) +
+                          tls_held_bytes(process, connection->socket);
+    return used < SHM_RING ? SHM_RING - used : 0;
 }
 
 bool connection_send(struct process *process, struct connection *connection, const void *data,
@@ -228,5 +234,24 @@ void connection_closed(struct process *process, struct connection *connection, b
     }
     if (connection->protocol->closed != NULL) {
         connection->protocol->closed(process, connection);
+    }
+}
+
+void connection_failed(struct process *process, struct connection *connection,
+                       enum client_failure failure)
+{
+    if (failure == CLIENT_REJECTED) {
+        connection_note_rejection(process, tls_options(process->env)->tls_certificate[0] != '\0'
+                                               ? "the server does not accept 'tlsCertificate'"
+                                               : "the server demands a 'tlsCertificate'");
+        first_reply_on_valid(process->env);
+    }
+    connection_closed(process, connection, false);
+    if (failure != CLIENT_REJECTED) {
+        first_reply_on_rejection(process->env,
+                                 failure == CLIENT_NO_TLS
+                                     ? "has a port without TLS"
+                                     : "refused the handshake, as for a wrong 'tlsServerName' or a "
+                                       "missing 'tlsCertificate'");
     }
 }

@@ -4,6 +4,7 @@
  * the leader. Any member accepts any request. etcd.h describes the encoding. */
 #include "sim/process/protocol/etcd.h"
 
+#include "sim/process/host/net/tls.h"
 #include "sim/host/program/first_reply.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/spec/check_kind.h"
@@ -450,6 +451,7 @@ static void etcd_start(struct process *process)
     *etcd = (struct etcd){.status_call = {.on_event = on_status}, .process = process, .env = env};
     const int64_t port = program_options(env)->port;
     etcd->client.port = port != 0 ? (uint32_t)port : DEFAULT_PORT;
+    etcd->client.uses_tls = tls_options(env)->uses_tls;
     process->protocol_state = etcd;
     env->clock->start(env, STATUS_NS, TIMER_STATUS);
 }

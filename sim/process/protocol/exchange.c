@@ -4,6 +4,7 @@
 #include "sim/host/program/exchange.h"
 
 #include "sim/process/host/net/tcp.h"
+#include "sim/process/host/net/tls.h"
 #include "sim/process/protocol/protocol.h"
 
 struct exchange_link {
@@ -38,6 +39,10 @@ void exchange_open(struct sq_env *env, void *argument)
     exchange->is_closed = link->connection.socket == SHM_SOCKETS;
     if (!exchange->is_closed) {
         tcp_stream(process, link->connection.socket)->ends_at_fin = true;
+        if (exchange->uses_tls) {
+            process->client_round_trip_ns = 0;
+            tls_begin(process, link->connection.socket, (struct tls_start){});
+        }
         tcp_send_client(process, link->connection.socket, exchange->request, false);
         run_until_idle(process);
     }

@@ -7,6 +7,7 @@
 #include "sim/host/pod/endpoints.h"
 #include "sim/host/program/first_reply.h"
 #include "sim/process/host/net/tcp.h"
+#include "sim/process/host/net/tls.h"
 #include "sim/process/protocol/http_errors.h"
 #include "sim/spec/check_kind.h"
 
@@ -165,6 +166,10 @@ static struct http_link *take_link(struct process *process, struct http_client *
         return NULL;
     }
     tcp_stream(process, unused->connection.socket)->ends_at_fin = client->is_generic;
+    if (client->uses_tls) {
+        tls_begin(process, unused->connection.socket,
+                  (struct tls_start){.server_name = client->server_name});
+    }
     return unused;
 }
 

@@ -20,7 +20,8 @@ void http_buffer_add(struct sq_env *env, struct http_buffer *buffer, const void 
 /* Removes the first `size` bytes. */
 void http_buffer_drop(struct http_buffer *buffer, size_t size);
 
-/* The connections of a node. The caller sets the first three members and zeroes the rest. */
+/* The connections of a node. The caller sets the members up to `server_name`, and zeroes the rest.
+ */
 struct http_client {
     uint32_t port;
     /* The server is arbitrary. The client then closes connections with FIN, ignores data that no
@@ -29,6 +30,8 @@ struct http_client {
     /* Not NULL: it sends probes. It then reuses no connection, tolerates any response, and ends
      * a call after `body_max` bytes. */
     const struct protocol_ops *kubelet;
+    bool uses_tls;
+    const char *server_name; /* for the next connection; NULL: none */
     struct http_link *links;
     uint32_t opened;           /* connections so far; each has its own source address */
     struct http_buffer header; /* a whole line that http_post adds to each request, or empty */

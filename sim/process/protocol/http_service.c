@@ -5,14 +5,17 @@
  * Each attempt occupies one slot, which has one connection. It takes the most recently used idle
  * connection, or opens a new one. At the caller's timeout it closes the connection, so the server
  * can see that its caller has given up. A full accept queue drops the connection request, which is
- * repeated as in Linux. */
+ * repeated as in Linux. A slot has a second connection for a redirect to HTTPS. */
 #include "sim/base/json.h"
 #include "sim/client/session.h"
 #include "sim/host/program/first_reply.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_values.h"
 #include "sim/host/traffic/reached.h"
+#include "sim/process/host/net/tcp.h"
+#include "sim/process/host/net/tls.h"
 #include "sim/process/protocol/http.h"
+#include "sim/process/protocol/http_upgrade.h"
 #include "sim/process/protocol/http_content.h"
 #include "sim/process/protocol/http_errors.h"
 #include "sim/spec/check_kind.h"
@@ -32,12 +35,15 @@
 struct slot {
     struct http_call call; /* first, so that the two pointers convert */
     struct http_client client;
+    struct http_client secure;
+    struct http_upgrade upgrade; /* of the current exchange */
     struct process *process;
     struct slot *next; /* in a list of free slots */
     uint32_t index;
     uint32_t syn_count; /* connection requests that were dropped */
     uint64_t tag;       /* of the timer; 0: the slot is free */
-    uint64_t mark;      /* of reached_on_request */
+    int64_t round_trip_ns;
+    uint64_t mark; /* of reached_on_request */
     sq_timer timer;
     struct sq_reply_to reply_to;
     struct session *session; /* of the load; NULL: it has none */
@@ -115,10 +121,16 @@ static struct slot *take_slot(struct process *process)
         *list = slot->next;
         return slot;
     }
-    const int64_t port = program_options(env)->port;
+    const uint32_t port = program_options(env)->port;
+    const bool uses_tls = tls_options(env)->uses_tls;
     slot = env->mem->alloc(env, sizeof(*slot));
     *slot = (struct slot){
-        .client = {.port = port != 0 ? (uint32_t)port : SPEC_HTTP_PORT, .is_generic = true},
+        .client = {.port = port != 0  ? port
+                           : uses_tls ? SPEC_HTTP_TLS_PORT
+                                      : SPEC_HTTP_PORT,
+                   .is_generic = true,
+                   .uses_tls = uses_tls},
+        .secure = {.is_generic = true, .uses_tls = true},
         .process = process,
         .index = (uint32_t)(service->slots.size / sizeof(struct slot *)),
     };
@@ -444,30 +456,49 @@ static void fail_with(struct slot *slot, enum sq_status error, struct spec_http_
                  });
 }
 
+/* False: the response is no redirect to HTTPS, or counts as the answer. The redirect itself is no
+ * valid reply, so that a load which never gets past it has a doubt. */
+static bool follow_to_tls(struct slot *slot, const char *text)
+{
+    struct sq_env *env = slot->process->env;
+    struct http_buffer *path = &service_of(slot->process)->field;
+    if (slot->client.uses_tls || slot->upgrade.port != 0 || slot->call.status / 100 != 3) {
+        return false;
+    }
+    path->size = 0;
+    add_filled(slot, path, slot->request.path);
+    const struct http_upgrade upgrade = http_upgrade_of(&slot->call, path->data);
+    if (upgrade.status == 0 || !program_http_needs_tls(env, &slot->turn.wire, upgrade.status)) {
+        return false;
+    }
+    const uint32_t port = slot->secure.port;
+    if (upgrade.port == 0 || (port != upgrade.port && http_is_connected(&slot->secure)) ||
+        !tcp_has_listener(slot->process, upgrade.port)) {
+        first_reply_on_rejection(env, "redirects to HTTPS on a port or page that it does not "
+                                      "serve; set 'tls: true' and its TLS 'port'");
+        note_response(slot, nullptr, text);
+        fail_with(slot, spec_http_error(upgrade.status),
+                  (struct spec_http_failure){SPEC_HTTP_MAGIC, upgrade.status});
+        return true;
+    }
+    slot->upgrade = upgrade;
+    slot->secure.port = upgrade.port;
+    const sq_time at = env->clock->monotonic(env) + slot->round_trip_ns;
+    set_timer(slot, at < slot->call.deadline ? at : slot->call.deadline);
+    return true;
+}
+
+static bool is_write(const struct slot *slot)
+{
+    return slot->turn.redirect != NULL || slot->request.operation == SPEC_HTTP_WRITE;
+}
+
 /* Only a 4xx status shows that a write had no effect. Some servers report their own timeouts with
  * 408. */
-static void on_response(struct http_call *call, enum http_event event, const char *text)
+static void take_response(struct slot *slot, const char *text)
 {
-    SHM_ASSERT(event != HTTP_EVENT_LINE);
-    struct slot *slot = (struct slot *)call;
     struct sq_env *env = slot->process->env;
-    const bool has_written = slot->turn.redirect != NULL;
-    const bool is_write = has_written || slot->request.operation == SPEC_HTTP_WRITE;
-    if (event == HTTP_EVENT_CLOSED) {
-        finish(slot, (struct sq_reply_options){.status = is_write ? SQ_E_CRASH : SQ_E_UNAVAILABLE});
-        return;
-    }
-    if (http_demands_tls(call, text)) {
-        first_reply_on_rejection(env, FIRST_REPLY_NEEDS_TLS);
-    } else {
-        first_reply_on_valid(env);
-    }
-    env->trace->always(env, true, SPEC_REPLIES_CHECK, NULL);
-    if (is_not_leader(slot)) {
-        note_response(slot, NULL, text);
-        fail_with(slot, SQ_E_NOT_LEADER, (struct spec_http_failure){SPEC_HTTP_MAGIC, call->status});
-        return;
-    }
+    const struct http_call *call = &slot->call;
     const bool is_login = slot->turn.login_step > 0;
     const bool says_missing = says_key_is_missing(slot, text);
     const bool is_listed = says_missing || has_listed_status(slot);
@@ -497,13 +528,41 @@ static void on_response(struct http_call *call, enum http_event event, const cha
     const bool is_wrong = failed != NULL;
     const struct spec_http_failure failure = {
         SPEC_HTTP_MAGIC, is_wrong ? code_of_wrong_content(slot) : call->status};
-    const bool is_unknown =
-        has_written || (is_write && (failure.code / 100 != 4 || failure.code == 408));
+    const bool is_unknown = slot->turn.redirect != NULL ||
+                            (is_write(slot) && (failure.code / 100 != 4 || failure.code == 408));
     const enum sq_status error = is_wrong ? SQ_E_ABORT
                                  : call->is_aws
                                      ? http_errors_aws(call->status, call->error_type, text)
                                      : spec_http_error(call->status);
     fail_with(slot, is_unknown ? SQ_E_CRASH : error, failure);
+}
+
+static void on_response(struct http_call *call, enum http_event event, const char *text)
+{
+    SHM_ASSERT(event != HTTP_EVENT_LINE);
+    struct slot *slot = (struct slot *)call;
+    struct sq_env *env = slot->process->env;
+    if (event == HTTP_EVENT_CLOSED) {
+        finish(slot,
+               (struct sq_reply_options){.status = is_write(slot) ? SQ_E_CRASH : SQ_E_UNAVAILABLE});
+        return;
+    }
+    if (!is_not_leader(slot) && follow_to_tls(slot, text)) {
+        return;
+    }
+    slot->upgrade = (struct http_upgrade){};
+    if (http_demands_tls(call, text)) {
+        first_reply_on_rejection(env, FIRST_REPLY_NEEDS_TLS);
+    } else {
+        first_reply_on_valid(env);
+    }
+    env->trace->always(env, true, SPEC_REPLIES_CHECK, NULL);
+    if (is_not_leader(slot)) {
+        note_response(slot, NULL, text);
+        fail_with(slot, SQ_E_NOT_LEADER, (struct spec_http_failure){SPEC_HTTP_MAGIC, call->status});
+    } else {
+        take_response(slot, text);
+    }
 }
 
 /* ------------------------------------------------------------------------------------ requests */
@@ -519,7 +578,13 @@ static void write_message(const struct slot *slot, struct service *service)
     add_text(env, message, " ");
     add_filled(slot, message, request->path);
     add_text(env, message, " HTTP/1.1\r\n");
-    add_filled(slot, message, request->headers);
+    if (slot->upgrade.port != 0) {
+        service->field.size = 0;
+        add_filled(slot, &service->field, request->headers);
+        http_upgrade_add_headers(env, &slot->upgrade, service->field.data, message);
+    } else {
+        add_filled(slot, message, request->headers);
+    }
     if (request->body != NULL || request->method[0] == 'P') { /* POST, PUT and PATCH need it */
         char length[48];
         (void)snprintf(length, sizeof(length), "Content-Length: %zu\r\n", service->body.size);
@@ -577,15 +642,21 @@ static void send_request(struct slot *slot)
 {
     struct process *process = slot->process;
     struct service *service = service_of(process);
-    if (slot->session != NULL && !ask_session(slot)) {
+    struct http_client *client = slot->upgrade.port != 0 ? &slot->secure : &slot->client;
+    char name[HTTP_HOST_SIZE];
+    if (slot->session != NULL && slot->upgrade.port == 0 && !ask_session(slot)) {
         return;
     }
     expect_response(slot);
-    if (!http_is_connected(&slot->client)) {
-        slot->client.opened = service->opened++;
-    }
     write_message(slot, service);
-    const enum sq_status status = http_send(process, &slot->client, &slot->call, &service->message);
+    if (!http_is_connected(client)) {
+        client->opened = service->opened++;
+        client->server_name =
+            client->uses_tls ? http_host_of(service->message.data, name) : nullptr;
+        process->client_round_trip_ns = slot->round_trip_ns;
+    }
+    const enum sq_status status = http_send(process, client, &slot->call, &service->message);
+    client->server_name = nullptr;
     if (status == SQ_OK) {
         set_timer(slot, slot->call.deadline);
     } else if (status == SQ_E_OVERLOADED) {
@@ -619,6 +690,8 @@ static void service_request(struct process *process, const struct sq_request *re
     slot->request = *asked;
     slot->turn = (struct session_turn){.asked = asked, .wire = wire};
     slot->syn_count = 0;
+    slot->upgrade = (struct http_upgrade){};
+    slot->round_trip_ns = process->client_round_trip_ns;
     if (idle_pool_take(process, &service_of(process)->pool, request->reply_to)) {
         send_request(slot);
     } else {

@@ -8,6 +8,7 @@
 #include "sim/host/program/first_reply.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/host/net/tcp.h"
+#include "sim/process/host/net/tls.h"
 #include "sim/spec/check_kind.h"
 
 #define LOGIN_PAUSE_NS 1000000000
@@ -144,6 +145,12 @@ static void log_in(struct postgres_link *link)
         return;
     }
     tcp_stream(process, link->connection.socket)->ends_at_fin = true;
+    if (tls_options(env)->uses_tls) {
+        static const char ssl_request[] = {0, 0, 0, 8, 0x04, (char)0xd2, 0x16, 0x2f};
+        tls_begin(
+            process, link->connection.socket,
+            (struct tls_start){.request = {ssl_request, sizeof(ssl_request)}, .consent = 'S'});
+    }
     const char *user = connection_credential(process, "user", DEFAULT_USER);
     link->phase = POSTGRES_LOGIN;
     link->login =

@@ -8,6 +8,7 @@
 #include "sim/host/server_reply.h"
 #include "sim/process/protocol/postgres.h"
 
+#include "sim/process/host/net/tls.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_values.h"
 #include "sim/process/deploy/roles.h"
@@ -237,7 +238,8 @@ static void note_rejection(const struct postgres_link *link, const struct postgr
     const bool may_need_tls = strstr(error->text, "no encryption") != NULL ||
                               strstr(error->text, "SSL") != NULL ||
                               strstr(error->text, "TLS") != NULL;
-    const char *hint = may_need_tls ? ", and squall does not use TLS"
+    const char *hint = may_need_tls && !tls_options(link->process->env)->uses_tls
+                           ? ", so set 'tls: true'"
                        : !is_ascii && has_code(error, "28P01")
                            ? ", and squall does not normalize Unicode in passwords"
                            : "";

@@ -118,7 +118,7 @@ bool connection_loses_request(struct process *process, int64_t closed_ns);
 /* The same for the latest close of the session's connection. */
 bool connection_loses_session_request(struct process *process, uint64_t session);
 /* Free bytes in the receive buffer of the program. The connection must be connected. */
-uint32_t connection_room(const struct process *process, const struct connection *connection);
+uint32_t connection_room(struct process *process, const struct connection *connection);
 /* Sends all of the data, or nothing if it exceeds connection_room. */
 bool connection_send(struct process *process, struct connection *connection, const void *data,
                      size_t size);
@@ -142,5 +142,7 @@ struct pending *connection_pop(struct connection *connection);
 void connection_received(struct process *process, struct connection *connection, const void *data,
                          size_t size);
 void connection_closed(struct process *process, struct connection *connection, bool is_reset);
+void connection_failed(struct process *process, struct connection *connection,
+                       enum client_failure failure);
 
 #endif

@@ -119,7 +119,6 @@ static struct awaited *expect(const struct writing *writing, enum expected expec
 static struct awaited *put_prelude(const struct writing *writing, const char *command,
                                    enum expected expected)
 {
-    SHM_ASSERT(strlen(command) <= connection_room(writing->process, writing->connection));
     tcp_send_client(writing->process, writing->connection->socket,
                     (struct sq_buffer){command, strlen(command)}, true);
     return expect(writing, expected, true);
@@ -320,7 +319,7 @@ static int write_script(const struct writing *writing, const void *data, uint32_
  * after READONLY. */
 static bool put_read(const struct writing *writing, const char *data, size_t size)
 {
-    const struct process *process = writing->process;
+    struct process *process = writing->process;
     if (PRELUDES_SIZE + size + WAIT_SIZE > connection_room(process, writing->connection)) {
         return false;
     }

@@ -51,9 +51,9 @@ expect_outcome 3 '.answer.text | contains("NOPERM")' -- run "$variable.RIGHTS=-g
     --set load.writes.workload.updateProportion=100% --set 'checks=[always: no-lost-acked-write]'
 expect_outcome 3 "$(doubted rejected-login NOPERM)" -- run "$variable.RIGHTS=-wait" --set system.options.wait=1
 expect_outcome 3 "$(doubted rejected-login 'unknown command')" -- run "$variable.MORE=--rename-command GET hidden"
-expect_outcome 3 "$(doubted incompatible-server TLS)" -- run --set "system.options.setup=[sh, -c, $certificate]" \
+expect_outcome 3 "$(doubted incompatible-server tls)" -- run --set "system.options.setup=[sh, -c, $certificate]" \
     "$variable.MORE=--port 0 --tls-port 6379 --tls-cert-file crt --tls-key-file key --tls-ca-cert-file crt --tls-replication yes"
-expect_outcome 3 "$(doubted incompatible-server TLS)" -- run --set system.options.protocol=http --set system.options.port=6379 \
+expect_outcome 3 "$(doubted incompatible-server tls)" -- run --set system.options.protocol=http --set system.options.port=6379 \
     --set system.options.credentials=null --set checks=null
 # A handler that throws closes the connection too.
 cat >throws.py <<'END'
@@ -95,7 +95,9 @@ seeds: 1
 END
 expect_outcome 0 -- run
 expect_outcome 3 "$(doubted incompatible-server enable-grpc-gateway)" -- run "$variable.GATEWAY=false"
-expect_outcome 3 "$(doubted incompatible-server TLS)" -- run "$variable.SCHEME=https"
+expect_outcome 3 "$(doubted incompatible-server tls)" -- run "$variable.SCHEME=https"
+expect_outcome 0 -- run "$variable.SCHEME=https" --set system.options.tls=true --recheck 100% \
+    --set 'load.writes.workload={type: watch}' --set 'checks=[always: revisions]'
 secure='{name: secure, kind: AppChaos, signal: secure, at: 10ms}'
 user='--set=system.options.credentials={user: app, password: a "b"}'
 expect_outcome 0 -- run "$user"

@@ -118,7 +118,7 @@ test_postgres()
     expect_outcome 3 "$(rejected 'password authentication failed')" "$blameless" -- as_user 'user: scram, password: wrong' \
         --set load.app.rate=8/s --set time.limit=1300ms --set 'checks=[always: stays-writable]' \
         --set 'faults=[{name: pause, kind: NodeChaos, action: pause, at: 100ms, duration: 10ms}]'
-    expect_outcome 3 "$(rejected TLS)" "$blameless" -- as_user 'user: secure' --set load.app.rate=10/s
+    expect_outcome 3 "$(rejected tls)" "$blameless" -- as_user 'user: secure' --set load.app.rate=10/s
     expect_outcome 3 "$(rejected 'permission denied')" "$blameless" -- as_user 'user: guest' --set load.app.rate=10/s
     expect_outcome 3 "$(rejected 'database \"guest\"')" "$blameless" -- \
         run postgres --set system.options.credentials.user=guest --set load.app.rate=10/s

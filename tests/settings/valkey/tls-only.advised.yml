@@ -1,10 +1,10 @@
 squall: 2
 extends: tls-only.yaml
 name: valkey-tls-only-advised
-summary: The load has a plain port
+summary: The load connects with TLS, and needs no certificate
 system:
   groups:
     db:
       options:
-        port: 6378
-        arguments: {db-1: &plain [--port, 6378], db-2: *plain, db-3: *plain}
+        tls: true
+        arguments: {db-1: &optional [--tls-auth-clients, optional], db-2: *optional, db-3: *optional}

@@ -11,6 +11,7 @@
 #include "sim/process/host/kept_state.h"
 #include "sim/process/host/net/tcp_accept.h"
 #include "sim/process/host/net/tcp_client.h"
+#include "sim/process/host/net/tls.h"
 #include "sim/process/host/net/tcp_ignored.h"
 #include "sim/process/host/net/tcp_input.h"
 #include "sim/process/host/net/tcp_output.h"
@@ -141,6 +142,7 @@ void tcp_fail(struct process *process, uint32_t socket, int error)
         tcp_input_abort(process, socket);
     }
     tcp_input_release(process, socket);
+    tls_release(process, socket);
     stream->kind = STREAM_NONE;
     if (stream->is_pending) {
         shm_socket_free(process->shm, socket);
@@ -363,6 +365,7 @@ static void close_stream(struct process *process, uint32_t socket, uint32_t stat
         kernel_close(stream->tcp);
     }
     tcp_input_release(process, socket);
+    tls_release(process, socket);
     stream->kind = STREAM_NONE;
     if (kind == STREAM_CLIENT && stream->client != NULL) {
         process->hooks->on_client_close(process, stream->client, resets);
@@ -398,7 +401,9 @@ static void on_send(struct process *process, struct shm_record_send send, struct
         tcp_client_release(process, socket);
         return;
     }
-    traffic_send(stream->traffic, data.data, data.size);
+    if (!stream->is_encrypted) {
+        traffic_send(stream->traffic, data.data, data.size);
+    }
     tcp_ignored_on_write(process, socket, data.size);
     process->has_sent |= stream->kind == STREAM_CLIENT ||
                          (stream->kind == STREAM_NODE && stream->peer != process->env->self);

@@ -30,6 +30,7 @@ struct stream {
     bool is_pending;     /* it belongs to a listener, but is not yet in the accept queue */
     bool is_full;        /* the peer's receive buffer is */
     bool is_unread;      /* the simulated client has stopped reading */
+    bool is_encrypted;   /* it uses TLS, or did until it closed its socket */
     bool ends_at_fin;    /* the simulated client closes its socket when it reads the end */
     int64_t active_ns;   /* the last message of the peer, data of this end, or the connect call */
     int64_t probe_ns;   /* the last probe or SYN; if it is pending or to a client, its next timer */
@@ -43,6 +44,7 @@ struct stream {
     struct tcp_input in;
     struct traffic_end traffic;
     struct tcp *tcp;           /* NULL: the peer is this node, or the link carries datagrams */
+    struct tls *tls;           /* of the simulated client, or NULL */
     struct connection *client; /* NULL: the simulated client has closed its socket */
 };
 
@@ -72,6 +74,7 @@ void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer 
 void tcp_reset_client(struct process *process, uint32_t socket);
 /* The same with a FIN. Data that the program sends afterwards causes a reset. */
 void tcp_close_client(struct process *process, uint32_t socket);
+bool tcp_has_listener(const struct process *process, uint32_t port);
 /* True if the listener that this client would reach has a full accept queue. */
 bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct shm_address source);
 /* The simulated client stops or resumes reading. While it does not read, it still receives the data

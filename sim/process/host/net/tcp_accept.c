@@ -113,6 +113,12 @@ static struct shm_inet client_ends(const struct process *process, uint32_t port,
                              .peer = {source, CLIENT_PORT}};
 }
 
+bool tcp_has_listener(const struct process *process, uint32_t port)
+{
+    const struct shm_inet ends = client_ends(process, port, shm_client_address(0));
+    return find_listener(process, &ends, true) != nullptr;
+}
+
 bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct shm_address source)
 {
     const struct shm_inet ends = client_ends(process, port, source);

@@ -10,6 +10,7 @@
 
 #include "sim/base/order.h"
 #include "sim/process/host/net/tcp_output.h"
+#include "sim/process/host/net/tls.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -25,7 +26,8 @@ static void open_window(struct process *process, struct shm_socket *own, uint32_
     own->tcp.window += size;
 }
 
-void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer data, bool is_part)
+void tcp_client_put(struct process *process, uint32_t socket, struct sq_buffer data,
+                    uint32_t requests)
 {
     struct stream *stream = tcp_stream(process, socket);
     struct tcp_output *out = &stream->out;
@@ -39,8 +41,19 @@ void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer 
         stream->probe_ns = now_ns;
         kernel_set_timer(process->env, now_ns);
     }
+    shm_put_part(process->shm, socket, data.data, (uint32_t)data.size);
+    tcp_socket(process, socket)->messages += requests;
+}
+
+void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer data, bool is_part)
+{
+    const struct stream *stream = tcp_stream(process, socket);
     traffic_client_send(stream->traffic, data.data, data.size);
-    (is_part ? shm_put_part : shm_put)(process->shm, socket, data.data, (uint32_t)data.size);
+    if (stream->tls != nullptr) {
+        tls_send(process, socket, data, is_part);
+    } else {
+        tcp_client_put(process, socket, data, is_part ? 0 : 1);
+    }
 }
 
 void tcp_reset_client(struct process *process, uint32_t socket)
@@ -56,6 +69,7 @@ void tcp_close_client(struct process *process, uint32_t socket)
     SHM_ASSERT(stream->kind == STREAM_CLIENT && stream->client != NULL);
     traffic_client_close(stream->traffic);
     stream->client = NULL;
+    tls_release(process, socket);
     if (tcp_socket(process, socket)->state == SOCKET_OPEN) {
         tcp_receive_fin(process, tcp_socket(process, socket));
     }
@@ -92,7 +106,11 @@ static void deliver(struct process *process, uint32_t socket, struct sq_buffer d
     if (stream->out.push == PUSH_NOW || stream->out.push == PUSH_NAGLE) {
         count_segments(stream, stream->active_ns);
     }
-    process->hooks->on_client_data(process, stream->client, data.data, data.size);
+    if (stream->tls != nullptr) {
+        tls_receive(process, socket, data);
+    } else {
+        process->hooks->on_client_data(process, stream->client, data.data, data.size);
+    }
 }
 
 void tcp_client_release(struct process *process, uint32_t socket)
@@ -161,12 +179,13 @@ void tcp_client_write(struct process *process, struct shm_record_send send, stru
 bool tcp_client_on_timer(struct process *process, uint32_t socket)
 {
     const struct stream *stream = tcp_stream(process, socket);
+    const bool has_sent = stream->tls != nullptr && tls_on_timer(process, socket);
     const bool is_due = stream->out.size > 0 && stream->probe_ns <= kernel_now(process->env);
     if (stream->out.size > 0 && !is_due) {
         kernel_set_timer(process->env, stream->probe_ns);
     }
     process->streams->has_due_clients |= is_due;
-    return is_due;
+    return is_due || has_sent;
 }
 
 void tcp_client_release_due(struct process *process)

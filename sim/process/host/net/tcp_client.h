@@ -12,5 +12,8 @@ void tcp_client_release(struct process *process, uint32_t socket);
 /* True if such data is due. A timer cannot call the client, so tcp_client_release_due follows. */
 bool tcp_client_on_timer(struct process *process, uint32_t socket);
 void tcp_client_release_due(struct process *process);
+/* Bytes of the client reach the program. They end this many requests. */
+void tcp_client_put(struct process *process, uint32_t socket, struct sq_buffer data,
+                    uint32_t requests);
 
 #endif
