@@ -300,11 +300,9 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
         on_success(world, operation);
     }
     const struct identity *sender = vec_at(&load->identities, identity);
-    const struct request_flow *flow = flows_at(&world->flows, load->index);
+    struct request_flow *flow = flows_at(&world->flows, load->index);
     if (flow != NULL) {
-        struct flow_request *request = vec_at(&flow->requests, sender->request);
-        request->end_ns = operation->completed - operation->excused;
-        request->error = status_error_of(operation);
+        struct flow_request *request = flows_end_request(flow, sender->request, operation);
         /* A follower that says so is not at fault. */
         if (result->status != SQ_E_NOT_LEADER || result->http_status == 0) {
             request->labels[FLOW_NODE] =

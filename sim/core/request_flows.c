@@ -4,6 +4,7 @@
 #include "sim/base/order.h"
 #include "sim/spec/hop_call.h"
 #include "sim/spec/part.h"
+#include "sim/spec/status.h"
 
 void flows_init(struct flows *flows)
 {
@@ -33,12 +34,27 @@ uint32_t flows_add(struct flows *flows, const struct request_flow *ends)
         vec_init(&added->kinds, sizeof(struct call_kind), CALL_KINDS_MAX);
     }
     struct request_flow *flow = vec_at(&flows->items, flows->count);
-    *flow = (struct request_flow){ends->role,     ends->caller, ends->callee, ends->port,
-                                  flow->requests, flow->calls,  flow->kinds};
+    *flow = (struct request_flow){ends->role,     ends->caller, ends->callee,        ends->port,
+                                  flow->requests, flow->calls,  .kinds = flow->kinds};
     vec_clear(&flow->requests);
     vec_clear(&flow->calls);
     vec_clear(&flow->kinds);
     return flows->count++;
+}
+
+struct flow_request *flows_end_request(struct request_flow *flow, uint32_t index,
+                                       const struct sq_operation *operation)
+{
+    struct flow_request *request = vec_at(&flow->requests, index);
+    request->end_ns = operation->completed - operation->excused;
+    request->error = status_error_of(operation);
+    const bool is_served = request->error == 0 || request->error == SQ_E_PRECONDITION;
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        ASSERT(operation->steps[i].kind < 32);
+        flow->ended_steps |= 1U << operation->steps[i].kind;
+        flow->served_steps |= (uint32_t)is_served << operation->steps[i].kind;
+    }
+    return request;
 }
 
 static void add_loads(struct flows *flows, const struct run_spec *spec, enum flow_role role)

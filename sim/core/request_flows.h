@@ -7,6 +7,7 @@
 #include "sim/spec/request_flow.h"
 
 struct run_spec;
+struct sq_operation;
 
 void flows_init(struct flows *flows);
 void flows_release(struct flows *flows);
@@ -15,6 +16,9 @@ void flows_release(struct flows *flows);
 void flows_begin(struct flows *flows, const struct run_spec *spec);
 /* Adds an empty flow with the same ends, and returns its index. */
 uint32_t flows_add(struct flows *flows, const struct request_flow *ends);
+/* Records how a load's request has ended, and returns it. */
+struct flow_request *flows_end_request(struct request_flow *flow, uint32_t index,
+                                       const struct sq_operation *operation);
 /* Appends the recorded part to `bytes`, and reads that. `up_since_ns` points into the bytes. */
 void flows_encode(const struct flows *flows, struct vec *bytes);
 void flows_decode(struct flows *flows, const uint8_t *bytes);

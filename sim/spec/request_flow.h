@@ -48,6 +48,9 @@ struct request_flow {
     struct vec requests; /* struct flow_request. A hop has none if its protocol is unknown. */
     struct vec calls;    /* of a hop: struct hop_call (hop_call.h), in order of time */
     struct vec kinds;    /* struct call_kind, each after its parent */
+    /* Of a load, as bits 1 << enum sq_step_kind. They are not encoded. */
+    uint32_t ended_steps;
+    uint32_t served_steps;
 };
 
 /* The other runs of a seed, with which the rule for recovery compares it. */

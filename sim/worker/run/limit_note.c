@@ -176,7 +176,8 @@ void limit_note_add(const struct world *world, struct run_result *result)
     }
 }
 
-/* A user may have the right to read, but not to write. A failed precondition is a reply too. */
+/* A user may have the right to read but not to write, or to delete but not to compact. A failed
+ * precondition is a reply too. */
 static bool is_each_kind_served(const struct request_flow *flow)
 {
     const struct flow_request *requests = flow->requests.items;
@@ -188,7 +189,7 @@ static bool is_each_kind_served(const struct request_flow *flow)
         served |=
             flow_is_success(&requests[i]) || requests[i].error == SQ_E_PRECONDITION ? kind : 0;
     }
-    return sent != 0 && served == sent;
+    return sent != 0 && served == sent && flow->served_steps == flow->ended_steps;
 }
 
 uint32_t limit_note_kind_of(const struct world *world, const struct notes_item *note)
