@@ -85,7 +85,7 @@ static uint32_t count_lives(const struct world *world)
 
 static struct survey_reply send_request(struct survey_visit *visit,
                                         const struct survey_node *target, uint16_t port,
-                                        const char *request)
+                                        bool uses_tls, const char *request)
 {
     struct import_visit *own = CONTAINER_OF(visit, struct import_visit, visit);
     struct world *world = own->world;
@@ -100,6 +100,7 @@ static struct survey_reply send_request(struct survey_visit *visit,
     const int64_t until_ns = world_now(world) + TIMEOUT_NS;
     struct call *call = arena_alloc(own->arena, sizeof(*call));
     call->exchange = (struct exchange){.port = port,
+                                       .uses_tls = uses_tls,
                                        .number = own->request_count++,
                                        .request = {request, strlen(request)},
                                        .on_data = on_data};

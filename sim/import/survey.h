@@ -75,7 +75,7 @@ struct survey_visit {
     const struct survey *survey; /* it has only its nodes so far */
     /* Sends HTTP or Redis requests on a new connection, and simulates until they are answered. */
     struct survey_reply (*send)(struct survey_visit *visit, const struct survey_node *node,
-                                uint16_t port, const char *request);
+                                uint16_t port, bool uses_tls, const char *request);
     void (*wait)(struct survey_visit *visit, int64_t ns);
     int64_t date_shift_ns; /* as in struct run_spec */
 };

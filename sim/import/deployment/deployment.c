@@ -21,6 +21,8 @@
 
 #define CONSOLES "phpmyadmin|adminer|pgadmin4|pgweb|mongo-express|redis-commander|redisinsight"
 
+static const uint16_t tls_ports[] = {443, 8443, 9443};
+
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
 static const uint16_t other_ports[] = {
     21,   22,   25,   53,   389,  443,  465,  587,  636,   993,   1025,  1433,  1521,  1883, 2181,
@@ -192,12 +194,6 @@ static const char *why_no_load(const struct deployment *deployment, const struct
                              : "only the outermost Services get one, such as those of an Ingress";
     if (service->is_job) {
         return "it is a job";
-    }
-    if (store->without_tls != NULL) {
-        return arena_printf(deployment->arena,
-                            "it accepts clients only with TLS, which squall's clients lack. For "
-                            "the test, %s, and import again",
-                            store->without_tls);
     }
     if (is_extra_console(deployment, service)) {
         return "it is a console for administrators";
@@ -445,9 +441,8 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
 static bool find_store(const struct deployment *deployment, struct service *service, uint16_t port)
 {
     const struct store store = store_on_port(service->group, port, deployment->arena);
-    const bool is_found = (store.protocol != NULL || store.without_tls != NULL) &&
-                          service->store.protocol == NULL && !service->store.is_sentinel &&
-                          service->port_count == 0;
+    const bool is_found = store.protocol != NULL && service->store.protocol == NULL &&
+                          !service->store.is_sentinel && service->port_count == 0;
     service->store = is_found ? store : service->store;
     return is_found;
 }
@@ -470,6 +465,9 @@ void deployment_publish(struct deployment *deployment, const char *name, uint16_
         service->is_published = true;
         service->store.is_sentinel |= port == SENTINEL_PORT;
         add_port(service, port);
+        if (service->tls_port == 0 && has_port(tls_ports, ARRAY_COUNT(tls_ports), port)) {
+            service->tls_port = port;
+        }
         (void)find_store(deployment, service, port);
     }
 }
@@ -513,8 +511,18 @@ static bool is_front(const struct deployment *deployment, const struct service *
     return is_found;
 }
 
+void deployment_use_tls(struct service *service, uint16_t port)
+{
+    service->uses_tls = true;
+    service->ports[0] = port;
+    service->port_count = 1;
+}
+
 static void plan_load(const struct deployment *deployment, struct service *service)
 {
+    if (service->port_count == 0 && service->tls_port != 0 && !service->store.is_server) {
+        deployment_use_tls(service, service->tls_port);
+    }
     service->is_public |= service->port_count > 0;
     service->no_load = why_no_load(deployment, service);
     guess_requests(service);
@@ -629,6 +637,11 @@ static bool learn_http(const struct deployment *deployment, struct service *serv
 {
     bool has_guesses = false;
     bool has_response = false;
+    if (service->has_moved) {
+        service->has_moved = false;
+        guess_requests(service);
+        return true;
+    }
     for (uint32_t i = 0; i < service->request_count; i++) {
         const struct survey_load *load = load_of(deployment, service, i);
         has_response |= load->status != 0;
@@ -675,7 +688,10 @@ static void learn_store(const struct deployment *deployment, struct service *ser
     service->has_failed_load = deployment->survey.failure == NULL || node->sent_bad_reply;
     if (node->sent_bad_reply || node->has_rejected_login) {
         service->no_load = node->sent_bad_reply ? "it speaks another protocol than squall guessed"
-                                                : "it needs other credentials than squall found";
+                           : service->store.uses_tls
+                               ? "it needs a client certificate in 'tlsCertificate', or other "
+                                 "credentials than squall found"
+                               : "it needs other credentials than squall found";
         service->has_lost_load = true;
     } else if (node->is_follower && service->cluster == NULL) {
         service->no_load = "it is a replica";

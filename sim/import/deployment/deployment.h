@@ -57,6 +57,9 @@ struct service {
 
     uint16_t ports[SURVEY_PORTS_MAX]; /* that may speak HTTP, the most likely first */
     uint32_t port_count;
+    uint16_t tls_port;    /* a published port that is usual for HTTPS; 0: none */
+    bool uses_tls;        /* on ports[0] */
+    bool has_moved;       /* to that port, during the latest survey */
     uint16_t health_port; /* 0: the health check has no HTTP URL of the service itself */
     const char *health_path;
     const char *caller; /* these three are as in struct survey_node */
@@ -121,6 +124,8 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
                      struct arena *arena);
 /* Users can reach this TCP port of the service's containers. Call it before deployment_guess. */
 void deployment_publish(struct deployment *deployment, const char *name, uint16_t port);
+/* Its HTTP load goes to this port, with TLS. */
+void deployment_use_tls(struct service *service, uint16_t port);
 /* The service publishes ports that no user can reach. Call it before deployment_guess. */
 void deployment_hide(struct deployment *deployment, const char *name);
 void deployment_add_route(struct deployment *deployment, const char *name,

@@ -76,6 +76,9 @@ void deployment_put_protocol(const struct deployment *deployment, const struct s
     if (port != 0) {
         outline_put(options, "port", arena_printf(deployment->arena, "%u", port), NULL);
     }
+    if (store->protocol != NULL ? store->uses_tls : service->uses_tls) {
+        outline_put(options, "tls", "true", NULL);
+    }
     put_text(deployment, outline_at(options, "credentials"), "user", store->user);
     put_text(deployment, outline_at(options, "credentials"), "password",
              reference != NULL ? reference : store->password);

@@ -4,6 +4,9 @@
  * requests, so that the result does not depend on the host's speed. */
 #include "sim/import/deployment/explore.h"
 
+#include "sim/spec/http.h"
+
+#include <stdlib.h>
 #include <string.h>
 
 #define TRIES_MAX      64 /* pages of one service */
@@ -393,6 +396,7 @@ static struct web_session session_for(const struct explore *explore, struct surv
         const struct survey_node *node = &visit->survey->nodes[i];
         session.port =
             service->no_load == NULL ? service->ports[0] : deployment_http_port(service, node);
+        session.uses_tls = service->no_load == NULL && service->uses_tls;
         session.node = session.port != 0 && strcmp(node->group, service->name) == 0 ? node : NULL;
     }
     return session;
@@ -439,6 +443,41 @@ static void explore_site(struct explore *explore, struct explore_site *site)
     keep_pages(&search, first);
 }
 
+static bool listens_on(const struct survey_node *node, unsigned long port)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < node->port_count; i++) {
+        is_found |= node->ports[i] == port;
+    }
+    return is_found;
+}
+
+/* A redirect names the port that users see, which Docker may publish under another number. */
+static void follow_to_tls(struct explore *explore, struct survey_visit *visit,
+                          struct service *service)
+{
+    const struct web_session session = session_for(explore, visit, service);
+    const bool is_open = service->no_load == NULL && !service->is_explored && !service->uses_tls;
+    const char *url = is_open && session.node != NULL ? fetch(session, "/").upgrade : NULL;
+    if (url == NULL) {
+        return;
+    }
+    const char *host = url + strlen("https://");
+    const size_t length = strcspn(host, ":/?#");
+    const unsigned long named =
+        host[length] == ':' ? strtoul(host + length + 1, NULL, 10) : SPEC_HTTP_TLS_PORT;
+    const uint16_t port = listens_on(session.node, named) ? (uint16_t)named : service->tls_port;
+    if (!listens_on(session.node, port)) {
+        service->no_load = "it redirects to HTTPS, which none of its ports speaks";
+        service->has_lost_load = true;
+        return;
+    }
+    deployment_use_tls(service, port);
+    service->has_moved = true;
+    host = arena_strndup(session.arena, host, length);
+    service->host = service->host != NULL || strcmp(host, "localhost") == 0 ? service->host : host;
+}
+
 void explore_run(struct explore *explore, struct survey_visit *visit)
 {
     struct deployment *deployment = explore->deployment;
@@ -446,6 +485,7 @@ void explore_run(struct explore *explore, struct survey_visit *visit)
     uint64_t asked = 0; /* numbered servers share their document */
     for (uint32_t i = 0; i < count; i++) {
         struct service *service = &deployment->services[i];
+        follow_to_tls(explore, visit, service);
         const struct web_session session = session_for(explore, visit, service);
         const uint64_t bit = dependencies_bit(deployment, service);
         if (session.node != NULL && service->asked_port != session.port && (asked & bit) == 0 &&

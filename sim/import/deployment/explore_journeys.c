@@ -303,6 +303,11 @@ static struct web_request request_for_site(const struct explore *explore,
     if (passes_ingress) {
         request.path = explore_inner_path(site->service, request.path);
     }
+    const char *origin = web_get(&request.headers, "origin");
+    if (!site->service->uses_tls && *origin != '\0') { /* a proxy in front of it ends TLS */
+        (void)web_set(&request.headers, "Origin",
+                      web_replace(site->session.arena, origin, "https:", "http:"));
+    }
     if (request.body != NULL) { /* a selection of GraphQL is no placeholder */
         request.body = web_replace(site->session.arena, request.body, "{id}", "{ id }");
     }

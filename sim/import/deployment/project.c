@@ -386,7 +386,7 @@ static void warn_of_service(struct import *import, const struct service *service
                   "its load a path that works",
                   service->name, request->path, request->status);
     }
-    if (service->has_lost_load || service->store.without_tls != NULL) {
+    if (service->has_lost_load) {
         diag_warn(import->diag, place, 1, MISTAKE_MISSING_LOAD,
                   "the service '%s' gets no load, because %s", service->name, service->no_load);
     }

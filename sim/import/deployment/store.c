@@ -237,12 +237,6 @@ static const char *either(const char *first, const char *second)
     return first != NULL ? first : second;
 }
 
-/* The built-in clients cannot use such a server. */
-static struct store store_behind_tls(const char *advice)
-{
-    return (struct store){.kind = STORE_OTHER, .without_tls = advice, .is_server = true};
-}
-
 static bool is_from_bitnami(const struct reader *reader)
 {
     return strstr(either(yaml_find_text(reader->options, "image"), ""), "bitnami") != NULL;
@@ -331,11 +325,12 @@ static void read_redis(const struct reader *reader, struct store *store)
     const char *save = redis_setting(reader, words, "save");
     const char *log = redis_setting(reader, words, "appendonly");
     store->port = port_of(redis_setting(reader, words, "port"));
-    if (is_redis_behind_tls(reader, words)) {
-        *store = store_behind_tls("give it a 'port' besides its 'tls-port'");
-        return;
-    }
-    if (is_word(redis_setting(reader, words, "port"), "0")) { /* only a Unix socket */
+    store->uses_tls = is_redis_behind_tls(reader, words);
+    if (store->uses_tls) {
+        store->port =
+            port_of(either(redis_setting(reader, words, "tls-port"),
+                           variable(reader, "REDIS_TLS_PORT_NUMBER VALKEY_TLS_PORT_NUMBER")));
+    } else if (is_word(redis_setting(reader, words, "port"), "0")) { /* only a Unix socket */
         *store = (struct store){.kind = STORE_OTHER};
         return;
     }
@@ -420,10 +415,7 @@ static void read_postgres(const struct reader *reader, struct store *store)
 {
     const char *mode = variable(reader, "POSTGRESQL_REPLICATION_MODE");
     const char *directory = either(variable(reader, "PGDATA"), "/var/lib/postgresql/data");
-    if (is_postgres_behind_tls(reader, directory)) {
-        *store = store_behind_tls("add a line of the type 'host' to its pg_hba.conf");
-        return;
-    }
+    store->uses_tls = is_postgres_behind_tls(reader, directory);
     const char *data = source_of(reader, directory);
     store->unmounted = data != NULL || is_from_bitnami(reader) ? NULL : directory;
     store->port = port_of(either(either(setting(reader, "port"), setting(reader, "p")),
@@ -456,16 +448,15 @@ static const char *etcd_setting(const struct reader *reader, const char *name,
     return yaml_find_text(file, name);
 }
 
-/* The first URL that other hosts can use without TLS. "": the list shows none. NULL: those that
- * they can reach all need TLS. */
-static const char *plain_url(const struct reader *reader, const char *urls)
+/* The first URL that other hosts can use, without TLS if possible. "": the list shows none. */
+static const char *client_url(const struct reader *reader, const char *urls)
 {
     const char *found = "";
     for (; *(urls += strspn(urls, ", ")) != '\0'; urls += strcspn(urls, ", ")) {
         const char *url = arena_strndup(reader->arena, urls, strcspn(urls, ", "));
         const char *host = strstr(url, "://");
         if (text_glob("https://*", url)) {
-            found = NULL;
+            found = *found == '\0' ? url : found;
         } else if (host == NULL || (!text_glob("unix*", url) && !is_loopback(host + 3))) {
             return url;
         }
@@ -476,12 +467,9 @@ static const char *plain_url(const struct reader *reader, const char *urls)
 static void read_etcd(const struct reader *reader, struct store *store)
 {
     const char *urls = etcd_setting(reader, "listen-client-urls", "ETCD_LISTEN_CLIENT_URLS");
-    const char *url = plain_url(reader, either(urls, ""));
+    const char *url = client_url(reader, either(urls, ""));
     const char *peers = etcd_setting(reader, "initial-cluster", "ETCD_INITIAL_CLUSTER");
-    if (url == NULL) {
-        *store = store_behind_tls("add a URL such as http://0.0.0.0:2381 to 'listen-client-urls'");
-        return;
-    }
+    store->uses_tls = text_glob("https://*", url);
     store->port = port_of(strrchr(url, ':') != NULL ? strrchr(url, ':') + 1 : NULL);
     if (peers != NULL && strchr(peers, ',') != NULL) {
         unsigned long long sum = 0; /* the members may list each other in any order */

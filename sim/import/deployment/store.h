@@ -28,7 +28,7 @@ struct store {
     const char *primary;          /* the host that it replicates; "": an unknown one */
     const char *pools;            /* the server to which it forwards requests */
     const char *members;          /* equal for the members of one cluster */
-    const char *without_tls;      /* if all its ports need TLS: how to open a plain one */
+    bool uses_tls;                /* no other port is open to the clients */
     bool is_announced;            /* a replica reports a configured address to its primary */
     bool is_sentinel;
     bool is_server;  /* of a database or a broker, and not just a service with a volume */

@@ -114,7 +114,7 @@ static void ask_redis(struct deployment *deployment, struct service *service,
             const char *reply =
                 visit
                     ->send(visit, node, store->port != 0 ? store->port : store->default_port,
-                           request)
+                           store->uses_tls, request)
                     .data;
             if (strstr(reply, "role:master") != NULL) {
                 primary = reply;

@@ -282,12 +282,6 @@ static bool read_url(struct reader *reader)
     struct arena *arena = reader->arena;
     struct web_pairs *headers = &reader->request.headers;
     const char *url = reader->url != NULL ? reader->url : "";
-    if (web_matches(url, "https://*")) {
-        diag_warn(reader->diag, reader->place, 1, MISTAKE_NO_EFFECT,
-                  "squall sends this request without TLS");
-        const char *origin = web_replace(arena, web_get(headers, "origin"), "https:", "http:");
-        (void)web_set(headers, "Origin", *origin != '\0' ? origin : NULL);
-    }
     url = web_matches(url, "http://*|https://*") ? strchr(url, '/') + 2 : url;
     const char *host = arena_strndup(arena, url, strcspn(url, "/?#"));
     const char *at = strrchr(host, '@');

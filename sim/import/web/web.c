@@ -3,6 +3,7 @@
  * libhttp-parser reads the responses, as it does for a load. Each arrives in one piece. */
 #include "sim/import/web/web.h"
 
+#include "sim/spec/http.h"
 #include "sim/base/json_writer.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
@@ -369,8 +370,16 @@ struct web_response web_send(struct web_session *session, const struct web_reque
     struct survey_visit *visit = session->visit;
     const char *target = filled(session, request->path, request->path[0] == '/');
     const struct survey_reply reply =
-        visit->send(visit, session->node, session->port, message_of(session, request, target));
-    const struct web_response response = parse(&reply, session->arena);
+        visit->send(visit, session->node, session->port, session->uses_tls,
+                    message_of(session, request, target));
+    struct web_response response = parse(&reply, session->arena);
+    const char *location =
+        response.status / 100 == 3 ? web_header(session->arena, &response, "location") : "";
+    if (!session->uses_tls && web_matches(location, "https://*") &&
+        spec_http_is_upgrade(response.status, strcmp(web_path_of(location), target) == 0)) {
+        response.upgrade = location;
+        response.status = 0;
+    }
     struct text cookies = cookies_of(session);
     capture_cookies(&cookies, &(struct capture_response){.headers = response.headers},
                     cookies_request_of(session, target));

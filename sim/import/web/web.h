@@ -52,6 +52,8 @@ struct web_response {
     const char *body;
     size_t size;
     const bool *reached; /* as in struct survey_reply */
+    /* The URL of a redirect to HTTPS, which counts as no response; NULL: it is none. */
+    const char *upgrade;
 };
 
 struct web_session {
@@ -59,6 +61,7 @@ struct web_session {
     struct survey_visit *visit;
     const struct survey_node *node;
     uint16_t port;
+    bool uses_tls;
     const char *host;    /* for requests without that header; NULL: localhost */
     const char *cookies; /* a jar (cookies.h); NULL: none */
     struct web_pairs values;

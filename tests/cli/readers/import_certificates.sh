@@ -19,37 +19,33 @@ service()
 }
 
 # ---------------------------------------------------------------------------------------------- TLS
-# refused BODY SETTING: the store gets no load, and the warning and the scenario name the setting.
-refused()
-{
-    expect_json 0 '.load == null' '.system.groups.db.options.protocol == null' -- service "$1"
-    shows "TLS.*$2"
-    holds "the scenario does not name $2" grep -q "$2" test.yaml
-}
+# served BODY OPTIONS: the store gets a load, with this protocol, port and `tls`.
 served()
 {
-    expect_json 0 ".system.groups.db.options | [.protocol, .port] == $2" '.load.db != null' -- service "$1"
+    expect_json 0 ".system.groups.db.options | [.protocol, .port, .tls] == $2" '.load.db != null' -- service "$1"
 }
 etcd='image: etcd, ports: ["2379:2379"], command: etcd --listen-client-urls'
-refused "$etcd https://0.0.0.0:2379" listen-client-urls
-refused 'image: etcd, environment: {ETCD_LISTEN_CLIENT_URLS: "http://127.0.0.1:2381,https://0.0.0.0:2379"}' listen-client-urls
-served 'image: etcd, environment: {ETCD_LISTEN_CLIENT_URLS: "https://0.0.0.0:2379,http://0.0.0.0:2381"}' '["etcd", 2381]'
-served "$etcd http://0.0.0.0:2379" '["etcd", null]'
+served "$etcd https://0.0.0.0:2379" '["etcd", null, true]'
+served 'image: etcd, environment: {ETCD_LISTEN_CLIENT_URLS: "http://127.0.0.1:2381,https://0.0.0.0:2379"}' '["etcd", null, true]'
+served 'image: etcd, environment: {ETCD_LISTEN_CLIENT_URLS: "https://0.0.0.0:2379,http://0.0.0.0:2381"}' '["etcd", 2381, null]'
+served "$etcd http://0.0.0.0:2379" '["etcd", null, null]'
 echo 'listen-client-urls: https://0.0.0.0:2379' >etcd.yml
-refused 'image: etcd, command: etcd --config-file /etcd.yml, volumes: ["./etcd.yml:/etcd.yml"]' listen-client-urls
+served 'image: etcd, command: etcd --config-file /etcd.yml, volumes: ["./etcd.yml:/etcd.yml"]' '["etcd", null, true]'
 
 redis='image: redis, ports: ["6379:6379"], command: redis-server --appendonly yes --tls-port'
-refused "$redis 6379 --port 0" tls-port
-served "$redis 6380" '["redis", null]'
-refused 'image: bitnami/redis, environment: {REDIS_TLS_ENABLED: "yes"}' tls-port
-served 'image: bitnami/redis, environment: {REDIS_TLS_ENABLED: "yes", REDIS_TLS_PORT_NUMBER: 6380}' '["redis", null]'
+served "$redis 6380 --port 0" '["redis", 6380, true]'
+served "$redis 6380" '["redis", null, null]'
+served 'image: bitnami/redis, environment: {REDIS_TLS_ENABLED: "yes"}' '["redis", null, true]'
+served 'image: bitnami/redis, environment: {REDIS_TLS_ENABLED: "yes", REDIS_TLS_PORT_NUMBER: 6380}' '["redis", null, null]'
 
 postgres='image: postgres, command: -c ssl=on -c hba_file=/hba.conf, volumes: ["./hba.conf:/hba.conf"]'
 printf '%s\n' 'local all all trust' '# host all all all md5' 'host all all 127.0.0.1/32 trust' 'hostnossl all all all reject' \
     'hostssl all all 0.0.0.0/0 scram-sha-256' >hba.conf
-refused "$postgres" pg_hba.conf
+served "$postgres" '["postgres", null, true]'
 sed -i 's/^# //' hba.conf
-served "$postgres" '["postgres", null]'
+served "$postgres" '["postgres", null, null]'
+served 'image: app, ports: ["443:443"]' '["http", 443, true]'
+served 'image: app, ports: ["443:443", "80:80"]' '["http", 80, null]'
 
 # ---------------------------------------------------------------------------------------------- the date
 command -v openssl >/dev/null || { skip "$topic: certificates" 'openssl is not installed' && finish; }
