@@ -93,6 +93,7 @@ void account_miss(struct account *account, const struct yaml_node *tree, const c
 struct lister {
     const struct account *account;
     struct vec *entries;
+    const char *file;   /* of the current document */
     struct map indices; /* hash of key and reason -> index of the entry */
 };
 
@@ -134,11 +135,13 @@ static void add_entry(struct lister *lister, const char *key, const struct summa
     const bool is_range = summary->last_line > summary->first_line;
     const char *range = arena_printf(arena, is_range ? "%" PRIu32 "-%" PRIu32 : "%" PRIu32,
                                      summary->first_line, summary->last_line);
-    const uint64_t hash = hash_text(arena_printf(arena, "%d %s\n%s", (int)state.standing, key,
-                                                 state.reason == NULL ? "" : state.reason));
+    const uint64_t hash =
+        hash_text(arena_printf(arena, "%s\n%d %s\n%s", lister->file, (int)state.standing, key,
+                               state.reason == NULL ? "" : state.reason));
     const uint64_t *index = map_find(&lister->indices, hash);
     if (index == NULL) {
         const struct account_entry entry = {
+            .file = lister->file,
             .line = summary->first_line,
             .lines = arena_printf(arena, "%s %s", is_range ? "lines" : "line", range),
             .key = key,
@@ -190,6 +193,8 @@ void account_list(const struct account *account, const struct yaml_node *documen
     struct lister lister = {.account = account, .entries = entries};
     map_init(&lister.indices);
     for (uint32_t i = 0; i < documents->count; i++) {
+        lister.file = documents->items[i]->place.file;
+        ASSERT(lister.file != NULL);
         list_tree(&lister, documents->items[i], "", "");
     }
     map_release(&lister.indices);

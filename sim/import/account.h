@@ -19,6 +19,7 @@ struct account {
 
 /* Values that share their key and their reason. */
 struct account_entry {
+    const char *file;
     uint32_t line;      /* the first */
     const char *lines;  /* "line 3", "lines 3, 7-9" */
     const char *key;    /* "selector.labelSelectors"; "" for a whole document */

@@ -233,7 +233,7 @@ static void refuse_empty(struct import *import, const struct import_kind *kind,
     for (uint32_t i = 0; i < entries->count && shown < CAUSES_MAX; i++) {
         const struct account_entry *entry = vec_at(entries, i);
         if (entry->reason != NULL) {
-            diag_error(import->diag, (struct spec_place){import->path, entry->line, 1}, 1,
+            diag_error(import->diag, (struct spec_place){entry->file, entry->line, 1}, 1,
                        MISTAKE_NOT_IMPORTED, "%s", text_of_entry(import, entry));
             shown++;
         }
@@ -244,15 +244,17 @@ static uint32_t write_entries(struct import *import, const struct vec *entries, 
                               struct text *out)
 {
     uint32_t count = 0;
+    const char *file = NULL;
     for (uint32_t i = 0; i < entries->count; i++) {
         const struct account_entry *entry = vec_at(entries, i);
         if (entry->is_ignored != is_ignored) {
             continue;
         }
-        if (count++ == 0) {
+        if (count++ == 0 || strcmp(file, entry->file) != 0) {
+            file = entry->file;
             text_add(out,
                      is_ignored ? "# Not needed for a simulation, in " : "# Not imported from ");
-            outline_add_remark(out, import->path);
+            outline_add_remark(out, file);
             text_add(out, ":\n");
         }
         text_printf(out, "#   %s: ", entry->lines);
@@ -285,66 +287,6 @@ static const char *kind_of_directory(const struct import_options *options, struc
     return "kubernetes";
 }
 
-static const struct import_kind *read_any(struct import *import,
-                                          const struct import_options *options,
-                                          const struct yaml_node **documents)
-{
-    const char *name = kind_of_directory(options, import->arena);
-    if (name != NULL) {
-        return kind_named(import, name);
-    }
-    /* The first of several manifests may have no workload. */
-    const bool are_manifests =
-        options->kind == NULL && options->further_path_count > 0 &&
-        (text_glob("apiVersion:*", import->text) || strstr(import->text, "\napiVersion:") != NULL);
-    return read_source(import, are_manifests ? "kubernetes" : options->kind, documents);
-}
-
-static bool convert(struct import *import, const struct import_options *options, struct text *out,
-                    uint32_t *missed)
-{
-    const struct yaml_node *documents = NULL;
-    const struct import_kind *kind = read_any(import, options, &documents);
-    if (kind != NULL && import->is_http &&
-        (import_length(documents) == 0 || !script_is_tree(documents->items[0]))) {
-        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
-                          "--http needs a k6 script, because only a script has requests");
-    }
-    if (kind != NULL && kind->write != NULL) {
-        return kind->write(import, options, out, missed);
-    }
-    if (kind != NULL && options->further_path_count > 0) {
-        return diag_error(import->diag, whole_file(import), 1, MISTAKE_TOO_MANY_ARGUMENTS,
-                          "only one file of the kind '%s' can be imported at a time", kind->name);
-    }
-    if (kind != NULL && (options->image_path_count > 0 || options->variable_count > 0 ||
-                         options->run_survey != NULL || options->curve != NULL)) {
-        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
-                          "--image-path, --variable, --curve and --allow-processes need a Compose "
-                          "file or Kubernetes manifests. For workloads beside other settings, run "
-                          "`squall import kubernetes FILE`");
-    }
-    if (kind == NULL || (options->catalog != NULL && !draft_validate(import, options->catalog))) {
-        return false;
-    }
-    struct vec entries;
-    vec_init(&entries, sizeof(struct account_entry), UINT32_MAX);
-    if (documents != NULL) {
-        account_list(&import->account, documents, &entries);
-    }
-    const bool has_any = documents == NULL || outline_has_origin(import->draft);
-    if (has_any) {
-        *missed = write_entries(import, &entries, false, out);
-        text_add(out, text_of(&import->notes));
-        outline_write(options->is_part ? import->draft : draft_complete(import), out);
-        (void)write_entries(import, &entries, true, out);
-    } else {
-        refuse_empty(import, kind, &entries);
-    }
-    vec_release(&entries);
-    return has_any;
-}
-
 static const char *with_plain_line_ends(struct arena *arena, const char *text)
 {
     char *copy = arena_strdup(arena, text);
@@ -375,6 +317,109 @@ static const char *load(const struct import_options *options, struct arena *aren
     text = is_fine ? with_plain_line_ends(arena, text) : NULL;
     text_release(&content);
     return text;
+}
+
+/* The documents of all files, if they are Istio's. NULL: they are not, or `diag` has the reason. */
+static const struct yaml_node *
+parse_policies(struct import *import, const struct import_options *options, struct diag *diag)
+{
+    const struct yaml_node *all = yaml_sequence_new(import->arena, whole_file(import), NULL, 0);
+    bool has_policy = false;
+    bool has_workload = false;
+    for (uint32_t i = 0; i <= options->further_path_count; i++) {
+        const char *path = i > 0 ? options->further_paths[i - 1] : import->path;
+        const char *text = i > 0 ? load(&(struct import_options){.path = path}, import->arena, diag)
+                                 : import->text;
+        const struct yaml_node *own =
+            text != NULL ? document_parse(path, text, false, import->arena, diag) : NULL;
+        if (own == NULL) {
+            return NULL;
+        }
+        own = document_unwrap(own, import->arena);
+        const struct yaml_node **items =
+            arena_alloc_array(import->arena, all->count + own->count + 1, sizeof(*items));
+        for (uint32_t k = 0; k < all->count + own->count; k++) {
+            items[k] = k < all->count ? all->items[k] : own->items[k - all->count];
+            has_policy |= istio_fits(items[k]);
+            has_workload |= kubernetes_fits(items[k]);
+        }
+        all = yaml_sequence_new(import->arena, all->place, items, all->count + own->count);
+    }
+    return options->kind != NULL || (has_policy && !has_workload) ? all : NULL;
+}
+
+static const struct import_kind *read_any(struct import *import,
+                                          const struct import_options *options,
+                                          const struct yaml_node **documents)
+{
+    const char *name = kind_of_directory(options, import->arena);
+    if (name != NULL) {
+        return kind_named(import, name);
+    }
+    if (options->further_path_count > 0 &&
+        (options->kind == NULL || text_is_same_word(options->kind, "istio"))) {
+        struct diag unread;
+        diag_init(&unread);
+        *documents =
+            parse_policies(import, options, options->kind != NULL ? import->diag : &unread);
+        diag_release(&unread);
+        if (*documents != NULL) {
+            istio_read(import, *documents);
+        }
+        if (*documents != NULL || options->kind != NULL) {
+            return import->diag->count == 0 ? kind_named(import, "istio") : NULL;
+        }
+    }
+    /* The first of several manifests may have no workload. */
+    const bool are_manifests =
+        options->kind == NULL && options->further_path_count > 0 &&
+        (text_glob("apiVersion:*", import->text) || strstr(import->text, "\napiVersion:") != NULL);
+    return read_source(import, are_manifests ? "kubernetes" : options->kind, documents);
+}
+
+static bool convert(struct import *import, const struct import_options *options, struct text *out,
+                    uint32_t *missed)
+{
+    const struct yaml_node *documents = NULL;
+    const struct import_kind *kind = read_any(import, options, &documents);
+    if (kind != NULL && import->is_http &&
+        (import_length(documents) == 0 || !script_is_tree(documents->items[0]))) {
+        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
+                          "--http needs a k6 script, because only a script has requests");
+    }
+    if (kind != NULL && kind->write != NULL) {
+        return kind->write(import, options, out, missed);
+    }
+    if (kind != NULL && kind->read != istio_read && options->further_path_count > 0) {
+        return diag_error(import->diag, whole_file(import), 1, MISTAKE_TOO_MANY_ARGUMENTS,
+                          "only one file of the kind '%s' can be imported at a time", kind->name);
+    }
+    if (kind != NULL && (options->image_path_count > 0 || options->variable_count > 0 ||
+                         options->run_survey != NULL || options->curve != NULL)) {
+        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
+                          "--image-path, --variable, --curve and --allow-processes need a Compose "
+                          "file or Kubernetes manifests. For workloads beside other settings, run "
+                          "`squall import kubernetes FILE`");
+    }
+    if (kind == NULL || (options->catalog != NULL && !draft_validate(import, options->catalog))) {
+        return false;
+    }
+    struct vec entries;
+    vec_init(&entries, sizeof(struct account_entry), UINT32_MAX);
+    if (documents != NULL) {
+        account_list(&import->account, documents, &entries);
+    }
+    const bool has_any = documents == NULL || outline_has_origin(import->draft);
+    if (has_any) {
+        *missed = write_entries(import, &entries, false, out);
+        text_add(out, text_of(&import->notes));
+        outline_write(options->is_part ? import->draft : draft_complete(import), out);
+        (void)write_entries(import, &entries, true, out);
+    } else {
+        refuse_empty(import, kind, &entries);
+    }
+    vec_release(&entries);
+    return has_any;
 }
 
 bool import_file(const struct import_options *options, struct text *out, uint32_t *missed,
