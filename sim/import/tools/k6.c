@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Imports k6 options, from JSON (--config, `k6 inspect`) or from a script (script.h). One iteration
- * of k6 becomes one operation. Source paths in the comments refer to github.com/grafana/k6. */
+ * Imports k6 options, from JSON (--config, `k6 inspect`) or from a script (script.h). Each request
+ * of an iteration becomes an operation, with an equal part of the iteration's sleeps. Source paths
+ * in the comments refer to github.com/grafana/k6. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/import/script.h"
 #include "sim/import/tools/k6_request.h"
@@ -38,7 +40,8 @@ struct load {
     struct outline *client;
     bool is_shortcut; /* written as top-level options */
     int64_t start_ns;
-    int64_t think_ns;
+    int64_t think_ns; /* per iteration */
+    int64_t requests; /* likewise; at least 1 */
 };
 
 static bool has_options(const struct yaml_node *options)
@@ -111,6 +114,22 @@ static int64_t ns_of(const char *duration)
     return units_duration(duration, &ns, NULL) && ns > 0 && ns < RUN_MAX_NS ? ns : 0;
 }
 
+/* Turns a number of iterations that `to` has into one of requests. */
+static void count_requests(const struct load *load, struct outline *to, const char *key)
+{
+    struct outline *own = outline_find(to, key) != NULL ? outline_at(to, key) : NULL;
+    uint64_t iterations = 0;
+    if (load->requests > 1 && own != NULL && units_u64(own->value, &iterations, NULL) &&
+        iterations <= UINT32_MAX) {
+        own->value =
+            arena_printf(load->import->arena, "%" PRIu64, iterations * (uint64_t)load->requests);
+        own->remark =
+            arena_printf(load->import->arena, "%s%s%" PRIu64 " iterations of %" PRId64 " requests",
+                         own->remark != NULL ? own->remark : "", own->remark != NULL ? ": " : "",
+                         iterations, load->requests);
+    }
+}
+
 static void put_duration(const struct load *load)
 {
     const struct import_field field = {"duration", "duration", IMPORT_MS};
@@ -118,7 +137,7 @@ static void put_duration(const struct load *load)
     import_until(load->import, load->start_ns + ns_of(duration));
 }
 
-static void put_stages(const struct load *load)
+static void put_stages(const struct load *load, bool has_rates)
 {
     struct import *import = load->import;
     const struct yaml_node *stages = import_list(import, load->from, "stages");
@@ -135,6 +154,9 @@ static void put_stages(const struct load *load)
             (void)import_value(import, from, IMPORT_COUNT);
         }
         put_required(import, from, stage, target, "10");
+        if (has_rates) {
+            count_requests(load, stage, "target");
+        }
         end_ns += ns_of(put_required(import, from, stage, duration, "30s"));
         end_ns = end_ns < RUN_MAX_NS ? end_ns : RUN_MAX_NS;
     }
@@ -156,9 +178,13 @@ static void put_think_time(struct load *load)
         load->think_ns = load->think_ns < RUN_MAX_NS ? load->think_ns : RUN_MAX_NS;
     }
     if (sleeps != NULL) {
-        import_put(import, load->to, "thinkTime", import_format_ns(import, load->think_ns), sleeps)
-            ->remark = is_known ? "check this: the sum of the sleep() calls, each counted once"
-                                : "placeholder: the script computes the argument of sleep()";
+        import_put(import, load->to, "thinkTime",
+                   import_format_ns(import, load->think_ns / load->requests), sleeps)
+            ->remark =
+            is_known ? arena_printf(import->arena,
+                                    "check this: the sum of the sleep() calls, each counted once%s",
+                                    load->requests > 1 ? ", per request" : "")
+                     : "placeholder: the script computes the argument of sleep()";
     }
 }
 
@@ -173,9 +199,10 @@ static void read_actions(struct k6 *k6, struct load *load)
     import_miss(import, repetitions, "squall counts the contents of a loop or a batch once");
     if (import_length(requests) > 1) {
         import_miss(import, requests,
-                    "the function has %" PRIu32 " requests, but the scenario sends 1 per iteration",
+                    "squall sends these %" PRIu32 " requests in a random order, and to one target",
                     requests->count);
     }
+    k6->traits.has_several_requests |= import_length(requests) > 1;
     import_ignore(import, load->actions, "request");
     if (import->is_http) {
         k6_request_read(import, import_find(load->actions, "http"),
@@ -214,8 +241,9 @@ static void read_arrivals(struct k6 *k6, const struct load *load, enum executor 
         outline_put(load->to, "timeUnit", "1s", NULL);
     } else {
         put_optional(load, (struct import_field){"startRate", "startRate", IMPORT_COUNT}, "0");
-        put_stages(load);
+        put_stages(load, true);
     }
+    count_requests(load, load->to, executor == CONSTANT_RATE ? "rate" : "startRate");
     put_optional(load, (struct import_field){"timeUnit", "timeUnit", IMPORT_MS}, "1s");
     if (import_find(load->from, limit.from) != NULL) {
         put_required(import, load->from, load->client, limit, "100");
@@ -245,6 +273,7 @@ static void read_iterations(struct k6 *k6, struct load *load, enum executor exec
         import_put(import, load->to, "operations", arena_printf(import->arena, "%" PRId64, vus),
                    load->from)
             ->remark = "each VU runs 1 iteration (lib/executor/execution_config_shortcuts.go)";
+        count_requests(load, load->to, "operations");
         import_ignore(import, load->from, limit_key);
         import_until(import, load->start_ns + NS_PER_S);
         return;
@@ -302,7 +331,7 @@ static void read_executor(struct k6 *k6, struct load *load, enum executor execut
             load,
             (struct import_field){load->is_shortcut ? "vus" : "startVUs", "startVUs", IMPORT_COUNT},
             "1");
-        put_stages(load);
+        put_stages(load, false);
         put_think_time(load);
         return;
     case SHARED:
@@ -328,6 +357,7 @@ static void read_load(struct k6 *k6, const struct yaml_node *from, const char *n
     }
     const struct yaml_node *exec = import_find(from, "exec");
     load.actions = yaml_find(k6->functions, exec == NULL ? "default" : import_peek(from, "exec"));
+    load.requests = max_i64(import_length(import_find(load.actions, "request")), 1);
     if (load.actions == NULL) {
         import_miss(import, exec, "squall found no requests or sleeps in this function");
     }

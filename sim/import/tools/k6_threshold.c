@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum metric_kind { REQUEST_TIME, ITERATION_TIME, FAILURES, RATE, DROPS };
+enum metric_kind { REQUEST_TIME, ITERATION_TIME, FAILURES, RATE, ITERATION_RATE, DROPS };
 
 static const struct metric {
     const char *theirs;
@@ -19,7 +19,7 @@ static const struct metric {
                {"http_req_failed", "failures", FAILURES},
                {"http_reqs", "goodput", RATE},
                {"http_reqs{expected_response:true}", "goodput", RATE},
-               {"iterations", "goodput", RATE},
+               {"iterations", "goodput", ITERATION_RATE},
                {"dropped_iterations", "dropped", DROPS}};
 
 /* "p(95)", "<" and "500" */
@@ -64,7 +64,11 @@ static const char *convert(struct import *import, enum metric_kind kind, struct 
     case FAILURES:
         limit->number = import_convert(import, limit->number, IMPORT_SHARE);
         return is_rate && limit->number != NULL ? NULL : "this metric has only a 'rate' of 0 to 1";
+    case ITERATION_RATE:
     case RATE:
+        if (kind == ITERATION_RATE && traits->has_several_requests) {
+            return "an iteration has several requests, but squall counts requests";
+        }
         limit->number = arena_printf(import->arena, "%s/s", limit->number);
         return !is_rate               ? "squall limits the 'rate' of requests, not their 'count'"
                : traits->has_duration ? NULL
@@ -100,7 +104,7 @@ static void read_limit(struct import *import, const struct metric *metric,
         arena_printf(import->arena, "%s %s %s", limit.aggregate, limit.sign, limit.number);
     struct outline *list = outline_list(outline_at(import->draft, "thresholds"), metric->ours);
     import_put(import, list, NULL, outline_quote(import->arena, own), node);
-    if (metric->kind == RATE || metric->kind <= ITERATION_TIME) {
+    if (metric->kind == RATE || metric->kind == ITERATION_RATE || metric->kind <= ITERATION_TIME) {
         list->remark = "squall counts only successful requests here";
     }
 }

@@ -9,10 +9,11 @@
 
 /* What the imported loads can show. */
 struct k6_traits {
-    int64_t timeout_ns;       /* the longest request timeout */
-    bool can_drop;            /* a load has an arrival rate and a limit on VUs */
-    bool has_duration;        /* a load runs long enough to have a rate */
-    bool has_long_iterations; /* an iteration is more than one request */
+    int64_t timeout_ns;        /* the longest request timeout */
+    bool can_drop;             /* a load has an arrival rate and a limit on VUs */
+    bool has_duration;         /* a load runs long enough to have a rate */
+    bool has_several_requests; /* in an iteration */
+    bool has_long_iterations;  /* an iteration is more than one request */
 };
 
 void k6_threshold_read(struct import *import, const struct yaml_node *thresholds,
