@@ -24,8 +24,9 @@
 #include <string.h>
 #include <strings.h>
 
-#define FILE_BYTES_MAX  ((size_t)1 << 30)
-#define PATHS_BYTES_MAX (SOURCE_BYTES_MAX / 8) /* the requests may need the rest */
+#define FILE_BYTES_MAX       ((size_t)1 << 30)
+#define HAPROXY_PREAMBLE_MAX 10000                  /* lines */
+#define PATHS_BYTES_MAX      (SOURCE_BYTES_MAX / 8) /* the requests may need the rest */
 
 enum column {
     COLUMN_TIME,
@@ -287,7 +288,9 @@ static bool read_table(struct log *log, const char *content)
     bool is_fine =
         log->columns[COLUMN_TIME] != SHEET_NO_COLUMN ||
         diag_error(log->diag, log->place, 1, MISTAKE_MISSING_COLUMN,
-                   "the header has no column 'time': write a header such as 'time,key,kind,size'");
+                   "the header has no column 'time': write a header such as 'time,key,kind,size'. "
+                   "Besides CSV, squall reads "
+                   "the Common and Combined Log Formats, and HAProxy's 'option httplog'");
     for (uint32_t i = 0; i < table.rows.count && is_fine; i++) {
         is_fine = read_table_row(log, &table, sheet_row(&table, i));
     }
@@ -299,6 +302,33 @@ static bool read_table(struct log *log, const char *content)
     return is_fine;
 }
 
+/* ... haproxy[9]: 192.0.2.1:40000 [03/Mar/2026:09:00:01.100] web app/a 0/0/1/5/6 200 ... "GET /a
+ * ..." Returns the row from its time on. NULL: it is another message, or belongs to another format.
+ */
+static char *haproxy_request(char *row)
+{
+    for (char *at = strchr(row, '['); at != NULL; at = strchr(at + 1, '[')) {
+        if (text_glob("[?\?/??\?/????:??:??:??.???] * */* */*/*/*/* *\"*", at)) {
+            return at;
+        }
+    }
+    return NULL;
+}
+
+/* Such a log begins with other messages. */
+static bool is_haproxy(const char *content)
+{
+    struct text line;
+    bool is_found = false;
+    text_init(&line);
+    for (uint32_t i = 0; i < HAPROXY_PREAMBLE_MAX && !is_found && text_next_line(&content, &line);
+         i++) {
+        is_found = line.length > 0 && haproxy_request(line.data) != NULL;
+    }
+    text_release(&line);
+    return is_found;
+}
+
 static bool read_rows(struct log *log, const char *content)
 {
     struct text lines;
@@ -307,10 +337,12 @@ static bool read_rows(struct log *log, const char *content)
     char *rest = lines.data;
     char *row = sheet_next_line(&rest, &log->place.line);
     const char *time = row != NULL ? strchr(row, '[') : NULL;
-    const bool is_server = time != NULL && strstr(time, "] \"") != NULL;
+    const bool is_common = time != NULL && strstr(time, "] \"") != NULL;
+    const bool is_server = is_common || is_haproxy(content);
     bool is_fine = is_server || row == NULL || read_table(log, content);
     for (; is_server && row != NULL && is_fine; row = sheet_next_line(&rest, &log->place.line)) {
-        is_fine = read_server_row(log, row);
+        char *request = is_common ? row : haproxy_request(row);
+        is_fine = request == NULL || read_server_row(log, request);
     }
     text_release(&lines);
     if (is_fine && log->skipped > 0) {

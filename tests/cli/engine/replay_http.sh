@@ -44,6 +44,13 @@ cat >escaped.log <<'END'
 END
 expect 0 '^GET /\?q="a\\b"%09,GET /\?q="%C3%A9\\x2,OPTIONS \*$' @omitted-rows escaped.log:2 -- \
     received --set 'load.api.replay={file: escaped.log}'
+cat >haproxy.log <<'END'
+May 31 12:00:00 lb haproxy[9]: Proxy web started.
+May 31 12:00:01 lb haproxy[9]: 192.0.2.1:4000 [31/May/2024:12:00:00.900] web~ app/a 0/0/1/5/6 200 9 - - ---- 1/1/0/0/0 0/0 "GET https://a/b HTTP/2.0"
+May 31 12:00:01 lb haproxy[9]: 192.0.2.1:4001 [31/May/2024:12:00:00.950] web/1: SSL handshake failure
+192.0.2.1:4002 [31/May/2024:12:00:00.100] web app/<NOSRV> 0/-1/-1/-1/900 503 9 - - SC-- 1/1/0/0/0 0/0 {shop} "POST /c HTTP/1.1"
+END
+expect 0 '^POST /c,GET /b$' '!@omitted-rows' -- received --set 'load.api.replay={file: haproxy.log}'
 expect 0 '^PUT /a%20b,POST /c,GET /c$' @suspicious-value -- received --set 'load.api.replay={file: table.csv}'
 expect 0 '^GET /u/0,GET /u/1$' '!@suspicious-value' -- \
     received --set 'load.api.replay={file: keys.csv}' --set 'load.api.requests=[{path: "/u/{key}"}]'
