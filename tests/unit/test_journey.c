@@ -132,7 +132,7 @@ static const char *newest(struct application *self)
 }
 
 static struct survey_reply send_request(struct survey_visit *visit, const struct survey_node *,
-                                        uint16_t, const char *request)
+                                        uint16_t, bool, const char *request)
 {
     struct application *self = (struct application *)visit;
     self->request = request;

@@ -77,12 +77,14 @@ static void encrypt(struct tls *tls, struct sq_buffer data)
     libssl_leave();
 }
 
+/* The program may have closed its socket before squall has read the record of that. */
 static void flush(struct process *process, uint32_t socket)
 {
     struct tls *tls = tcp_stream(process, socket)->tls;
     BIO *output = libssl.SSL_get_wbio(tls->ssl);
     const struct sq_buffer data = contents_of(output);
-    if (tls->due_ns != 0 || tls->consent != 0 || data.size == 0) {
+    const bool is_open = process->shm->net.socket[socket].state == SOCKET_OPEN;
+    if (tls->due_ns != 0 || tls->consent != 0 || data.size == 0 || !is_open) {
         return;
     }
     tcp_client_put(process, socket, data, tls->is_established ? tls->messages : 0);
