@@ -12,7 +12,7 @@ struct server {
 };
 
 static struct survey_reply answer(struct survey_visit *visit, const struct survey_node *, uint16_t,
-                                  const char *)
+                                  bool, const char *)
 {
     const char *reply = ((struct server *)visit)->reply;
     return (struct survey_reply){.data = reply, .size = strlen(reply)};

@@ -19,7 +19,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define USUALLY_NEEDS_TLS 1U /* beside a bit for each class of status */
+#define USUALLY_NEEDS_TLS 1U /* the higher bits are the classes of status */
 #define HTTP_NOT_MODIFIED 304
 
 #define THREAD_LIMIT_SUBJECT "clone (too many threads or processes)"

@@ -31,8 +31,8 @@ struct tls {
 const struct spec_program *tls_options(struct sq_env *env)
 {
     const struct spec_program *own = program_options(env);
-    return own->protocol == SPEC_PROTOCOL_NONE && peer_read_as(env) != nullptr ? peer_read_as(env)
-                                                                               : own;
+    const struct spec_program *target = peer_read_as(env);
+    return target != nullptr && !own->uses_tls && own->port == 0 ? target : own;
 }
 
 const char *tls_refuse(const struct spec_program *options)

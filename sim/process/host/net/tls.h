@@ -18,7 +18,7 @@ struct tls_start {
 const struct spec_program *tls_options(struct sq_env *env);
 /* The reason why a client cannot use these options, or NULL. */
 const char *tls_refuse(const struct spec_program *options);
-/* Begins the handshake on a socket of tcp_open_client. The client may send at once. */
+/* Begins the handshake on a socket of tcp_open_client. The client may send immediately. */
 void tls_begin(struct process *process, uint32_t socket, struct tls_start start);
 /* The bytes that the client has sent, and that have not reached the socket yet. */
 uint32_t tls_held_bytes(struct process *process, uint32_t socket);
