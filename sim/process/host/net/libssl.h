@@ -47,7 +47,7 @@
     X(TLS_client_method)
 
 struct libssl {
-#define ROW(name) typeof(name) *name;
+#define ROW(name) typeof(name) *(name);
     LIBSSL_FUNCTIONS(ROW)
 #undef ROW
 };
