@@ -86,4 +86,23 @@ serves='ports: ["80:80"], command: [sh, -ec, "date +%Y | grep 2031; echo page >/
 expect_json 0 '.load.db != null' -- service "$mounted, $serves" '' --allow-processes --image-path images
 shows '!not-imported'
 
+# ---------------------------------------------------------------------------------------------- a redirect to HTTPS
+command -v nginx >/dev/null || { skip "$topic: a redirect" 'nginx is not installed' && finish; }
+"$root/scenarios/compose/make-image.sh" images edge nginx >/dev/null || exit 2
+cat >nginx.conf <<'END'
+daemon off; master_process off; user root; error_log stderr; pid /tmp/pid; events {}
+http {
+  access_log off; client_body_temp_path /tmp; proxy_temp_path /tmp; fastcgi_temp_path /tmp; uwsgi_temp_path /tmp; scgi_temp_path /tmp;
+  server { listen 8080; return 301 https://$host$request_uri; }
+  server { listen 8443 ssl; ssl_certificate /new.crt; ssl_certificate_key /new.key; location = / { return 200 page; } }
+}
+END
+edge='image: edge, command: [nginx, -e, stderr, -c, /nginx.conf], ports: ["80:8080", "443:8443"],
+    volumes: ["./nginx.conf:/nginx.conf", "./new.crt:/new.crt", "./new.key:/new.key"]'
+expect_json 0 '.system.groups.db.options | .port == 8443 and .tls' '.load.db.requests[0].contains == ["page"]' -- \
+    service "$edge" '' --allow-processes --image-path images
+sed -i /8443/d nginx.conf
+expect_json 0 '.load == null' -- service "$edge" '' --allow-processes --image-path images
+shows HTTPS
+
 finish
