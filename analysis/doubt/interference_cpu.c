@@ -80,7 +80,7 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
 
 /* ------------------------------------------------------------------------------------ verdicts */
 
-/* Markov's inequality bounds the tail of an unknown distribution. */
+/* Markov's inequality bounds the tail of an unknown distribution. Stalls count as uniform. */
 static double added_latency_ns(const struct delay *delay, const struct threshold *limit)
 {
     const enum threshold_aggregation kind = limit->aggregation;
@@ -89,9 +89,14 @@ static double added_latency_ns(const struct delay *delay, const struct threshold
                                      : delay->mean_ns + (delay->stalled * delay->longest_ns / 2);
     }
     const double tail = kind == THRESHOLD_MED ? 0.5 : 1 - (limit->percentile_milli / 100000.0);
-    return kind == THRESHOLD_MAX || delay->stalled > tail
-               ? delay->longest_ns
-               : fmax(delay->mean_ns, fmin(delay->longest_ns, delay->spread_ns / tail));
+    if (kind == THRESHOLD_MAX || delay->stalled <= tail) {
+        return kind == THRESHOLD_MAX
+                   ? delay->longest_ns
+                   : fmax(delay->mean_ns, fmin(delay->longest_ns, delay->spread_ns / tail));
+    }
+    const double shortest_ns = fmin((double)COMPUTATION_STALL_NS, delay->longest_ns);
+    return fmax(delay->mean_ns,
+                shortest_ns + ((delay->longest_ns - shortest_ns) * (1 - (tail / delay->stalled))));
 }
 
 /* The value that the threshold could have had. */

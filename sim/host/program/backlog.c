@@ -261,6 +261,9 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
     const int64_t covered_ns = quota_time_ns(work, whole_ns / work->jobs);
     const int64_t charged_covered_ns = quota_time_ns(work, work->charged_ns / work->jobs);
     backlog->figures.values[COMPUTATION_CPU] += whole_ns;
+    if (!backlog->has_listened && protocol_traits[node->program->protocol].port != 0) {
+        return; /* a real load would begin after a server's first start */
+    }
     for (uint32_t i = work->jobs; i-- > 0;) {
         drain(world, backlog, now_ns - ((now_ns - since_ns) / work->jobs * i));
         const bool counts = backlog->at_ns >= world->spec->warmup_ns;
