@@ -365,6 +365,21 @@ static const char *message_of(const struct web_session *session, const struct we
     return text_finish(&out, session->arena);
 }
 
+/* On a node that serves HTTPS, any name may be its own. `url` begins with "https://". */
+static bool is_same_page(const struct web_session *session, const struct web_request *request,
+                         const char *url, const char *target)
+{
+    const char *host = web_get(&request->headers, "host");
+    host = *host != '\0' ? host : session->host != NULL ? session->host : "localhost";
+    const char *named = url + strlen("https://");
+    const size_t length = strcspn(host, ":");
+    bool is_own = strcspn(named, ":/?#") == length && strncasecmp(named, host, length) == 0;
+    for (uint32_t i = 0; session->node != NULL && i < session->node->port_count; i++) {
+        is_own |= session->node->ports[i] == SPEC_HTTP_TLS_PORT;
+    }
+    return is_own && strcmp(web_path_of(url), target) == 0;
+}
+
 struct web_response web_send(struct web_session *session, const struct web_request *request)
 {
     struct survey_visit *visit = session->visit;
@@ -376,7 +391,7 @@ struct web_response web_send(struct web_session *session, const struct web_reque
     const char *location =
         response.status / 100 == 3 ? web_header(session->arena, &response, "location") : "";
     if (!session->uses_tls && web_matches(location, "https://*") &&
-        spec_http_is_upgrade(response.status, strcmp(web_path_of(location), target) == 0)) {
+        spec_http_is_upgrade(response.status, is_same_page(session, request, location, target))) {
         response.upgrade = location;
         response.status = 0;
     }

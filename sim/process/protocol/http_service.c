@@ -467,7 +467,11 @@ static bool follow_to_tls(struct slot *slot, const char *text)
     }
     path->size = 0;
     add_filled(slot, path, slot->request.path);
-    const struct http_upgrade upgrade = http_upgrade_of(&slot->call, path->data);
+    char name[HTTP_HOST_SIZE];
+    const char *host = tcp_has_listener(slot->process, SPEC_HTTP_TLS_PORT)
+                           ? nullptr
+                           : http_host_of(slot->request.headers, name);
+    const struct http_upgrade upgrade = http_upgrade_of(&slot->call, path->data, host);
     if (upgrade.status == 0 || !program_http_needs_tls(env, &slot->turn.wire, upgrade.status)) {
         return false;
     }

@@ -9,7 +9,8 @@
 #define SCHEME "https://"
 #define HOST   "Host:"
 
-struct http_upgrade http_upgrade_of(const struct http_call *call, const char *path)
+struct http_upgrade http_upgrade_of(const struct http_call *call, const char *path,
+                                    const char *host)
 {
     const char *location = call->location;
     const size_t length = strcspn(location, " \t");
@@ -24,8 +25,11 @@ struct http_upgrade http_upgrade_of(const struct http_call *call, const char *pa
     const bool is_cut = target + size + 1 == location + sizeof(call->location);
     const bool is_same =
         size > 0 && strncmp(target, path, size) == 0 && (is_cut || strcspn(path, "?") == size);
+    const size_t host_size = url.field_data[UF_HOST].len;
+    const bool is_own = host == nullptr ||
+                        (strlen(host) == host_size && strncasecmp(authority, host, host_size) == 0);
     struct http_upgrade upgrade = {
-        .status = spec_http_is_upgrade(call->status, is_same) ? call->status : 0};
+        .status = spec_http_is_upgrade(call->status, is_same && is_own) ? call->status : 0};
     if (upgrade.status != 0 && (is_same || size <= 1)) {
         upgrade.port = url.port != 0 ? url.port : SPEC_HTTP_TLS_PORT;
         (void)snprintf(upgrade.authority, sizeof(upgrade.authority), "%.*s",
@@ -50,8 +54,9 @@ void http_upgrade_add_headers(struct sq_env *env, const struct http_upgrade *upg
 
 const char *http_host_of(const char *message, char name[HTTP_HOST_SIZE])
 {
-    const char *line = strcasestr(message, "\n" HOST);
-    const char *value = line != nullptr ? line + strlen("\n" HOST) : "";
+    const char *line =
+        strncasecmp(message, HOST, strlen(HOST)) == 0 ? message : strcasestr(message, "\n" HOST);
+    const char *value = line != nullptr ? strchr(line, ':') + 1 : "";
     value += strspn(value, " \t");
     (void)snprintf(name, HTTP_HOST_SIZE, "%.*s", (int)strcspn(value, ": \t\r"), value);
     return name;

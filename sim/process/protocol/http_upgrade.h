@@ -15,12 +15,14 @@ struct http_upgrade {
     char authority[sizeof((struct http_call){}.location)];
 };
 
-/* `path` is that of the request. */
-struct http_upgrade http_upgrade_of(const struct http_call *call, const char *path);
+/* `path` and `host` are those of the request. `host` is NULL if the node serves HTTPS, so that any
+ * name may be its own. */
+struct http_upgrade http_upgrade_of(const struct http_call *call, const char *path,
+                                    const char *host);
 /* Appends the lines of the request's headers, with the new Host. */
 void http_upgrade_add_headers(struct sq_env *env, const struct http_upgrade *upgrade,
                               const char *headers, struct http_buffer *message);
-/* The name in a request's header Host, without its port. It may be empty. */
+/* The name in the header Host of a request or its headers, without the port. It may be empty. */
 const char *http_host_of(const char *message, char name[HTTP_HOST_SIZE]);
 
 #endif

@@ -93,11 +93,12 @@ ejected 'consecutive5xxErrors: 2, maxEjectionPercent: 50' '500 502 503 504 refus
 ejected 'consecutive5xxErrors: 0, consecutiveGatewayErrors: 2, maxEjectionPercent: 50' '502 503 504 refused reset timeout'
 ejected 'consecutive5xxErrors: 2' ''
 
-# A breaker stops all attempts once it opens, so its error shows which statuses have counted.
+# A breaker stops all attempts once it opens, so the success rate shows which statuses have counted.
 breaker='circuitBreaker: {enabled: true, slidingWindowSize: 4, minimumNumberOfCalls: 4, failureOnStatus: [409]}'
 for case in 409:99 500:0; do
-    expect "${case#*:}" -- run --set load=null --set "load={users: {target: web, rate: 9/s, requests: [{path: /${case%:*}}]}}" \
-        --set "client={route: round-robin, retry: {maxAttempts: 1}, $breaker}" --set 'thresholds={success: [rate > 45%]}'
+    expect "${case#*:}" -- run --set faults=null --set load=null --set 'accept=[untested-load]' \
+        --set "load={users: {target: web, rate: 9/s, requests: [{path: /${case%:*}}]}}" \
+        --set "client={callers: 1, route: round-robin, retry: {maxAttempts: 1}, $breaker}" --set 'thresholds={success: [rate > 45%]}'
 done
 
 finish
