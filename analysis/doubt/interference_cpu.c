@@ -38,7 +38,7 @@ struct delay {
 
 static double shortest_timeout_ns(const struct run_spec *spec)
 {
-    double ns = (double)spec->limit_ns;
+    double ns = spec->load_count > 0 ? (double)INFINITY : (double)spec->limit_ns;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         ns = fmin(ns, (double)spec->loads[i].client.timeout_ns);
     }
