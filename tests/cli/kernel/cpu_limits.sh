@@ -49,7 +49,7 @@ expect_outcome 0 "$(busy CPU 0.19 0.21) and $(busy CPU-quota 0.97 1)" -- run --s
     --set system.cpuSpeed=25% "$set.command=[./locks, before, 500000]" --recheck 100%
 
 # With too low a cost, the quota shrinks the capacity against which the real CPU time is evaluated.
-free=(run "$set.command=[./locks, before, 10000000]" --set 'load.ops={rate: 30/s, arrivals: uniform}'
+free=(run "$set.command=[./locks, before, 1500000]" --set 'load.ops={rate: 30/s, arrivals: uniform}'
     --set 'thresholds={latency: ["max < 150ms"]}' --set time.limit=1200ms "$set.cpuPerRequest=1us")
 expect_outcome 3 'claims("interference") | select(.topic == "ignored-cpu") | .status == 3' -- "${free[@]}" "$set.cpuQuota=1ms"
 expect_outcome 0 -- "${free[@]}"
