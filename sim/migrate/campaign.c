@@ -10,7 +10,7 @@
 
 /* A scenario keeps its id and its hash, which identify the text that ran. */
 static const char scenarios_sql[] =
-    "UPDATE scenario SET yaml=scenario_of(yaml), schema_version=2 WHERE yaml<>scenario_of(yaml);"
+    "UPDATE scenario SET yaml=scenario_of(yaml) WHERE yaml<>scenario_of(yaml);"
     "UPDATE outcome SET yaml=scenario_of(yaml) WHERE yaml<>scenario_of(yaml);";
 
 static const char cells_sql[] =
