@@ -114,9 +114,14 @@ static void count_job(struct backlog *backlog, int64_t ns)
     backlog->figures.values[COMPUTATION_JOBS] += ns > COMPUTATION_STALL_NS;
 }
 
-/* How long the work takes under the CPU faults of the host. */
-static int64_t slowed_ns(const struct cpu *cpu, int64_t ns)
+/* How long the work takes under the CPU faults of the host. The random slowdowns of a search raise
+ * no doubt. */
+static int64_t slowed_ns(const struct node *node, int64_t ns)
 {
+    const struct cpu *cpu = &node->host->cpu;
+    if (node->world->spec->mix != nullptr) {
+        return min_i64(ns, WORK_NS_MAX);
+    }
     const cpu_amount slowed = (cpu_amount)(uint64_t)ns * cpu->slowdown_milli *
                               (CPU_CAPACITY_FULL / 1000) / (cpu->capacity > 0 ? cpu->capacity : 1);
     return slowed < WORK_NS_MAX ? (int64_t)slowed : WORK_NS_MAX;
@@ -253,11 +258,11 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
     const int64_t since_ns = backlog->at_ns;
     const int64_t now_ns =
         max_i64(min_i64(world_now(world) + work->ahead_ns, world->limit_ns), since_ns);
-    const int64_t charged_ns = slowed_ns(&node->host->cpu, work->charged_ns) / work->jobs;
+    const int64_t charged_ns = slowed_ns(node, work->charged_ns) / work->jobs;
     const int64_t covers = node->program->has_derived_costs ? VERDICT_DERIVED_COST_COVERS
                                                             : VERDICT_WRITTEN_COST_COVERS;
     const int64_t part_ns = uncharged_ns(&backlog->credit_ns, covers, work);
-    const int64_t cpu_ns = slowed_ns(&node->host->cpu, part_ns) / work->jobs;
+    const int64_t cpu_ns = slowed_ns(node, part_ns) / work->jobs;
     const int64_t covered_ns = quota_time_ns(work, whole_ns / work->jobs);
     const int64_t charged_covered_ns = quota_time_ns(work, work->charged_ns / work->jobs);
     backlog->figures.values[COMPUTATION_CPU] += whole_ns;
