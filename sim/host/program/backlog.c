@@ -114,12 +114,24 @@ static void count_job(struct backlog *backlog, int64_t ns)
     backlog->figures.values[COMPUTATION_JOBS] += ns > COMPUTATION_STALL_NS;
 }
 
-/* How long the work takes under the CPU faults of the host. The random slowdowns of a search raise
- * no doubt. */
+static bool has_written_slowdown(const struct run_spec *spec)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->fault_count && !is_found; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        is_found = fault->mixed == nullptr &&
+                   (fault->action == SPEC_ACTION_CPU || fault->action == SPEC_ACTION_CAPACITY);
+    }
+    return is_found;
+}
+
+/* How long the work takes under the CPU faults of the host. Slowdowns that only a search has drawn
+ * raise no doubt. */
 static int64_t slowed_ns(const struct node *node, int64_t ns)
 {
     const struct cpu *cpu = &node->host->cpu;
-    if (node->world->spec->mix != nullptr) {
+    const bool is_slowed = cpu->slowdown_milli != 1000 || cpu->capacity != CPU_CAPACITY_FULL;
+    if (!is_slowed || !has_written_slowdown(node->world->spec)) {
         return min_i64(ns, WORK_NS_MAX);
     }
     const cpu_amount slowed = (cpu_amount)(uint64_t)ns * cpu->slowdown_milli *
