@@ -83,6 +83,14 @@ static const struct schema_key hedging_keys[] = {
 };
 static const struct schema_object hedging_object = OBJECT("hedging", hedging_keys);
 
+#define FAILURE_ON_STATUS                                                                          \
+    {.name = "failureOnStatus",                                                                    \
+     .form = SCHEMA_LIST,                                                                          \
+     .type = SCHEMA_TEXT,                                                                          \
+     .description = "HTTP statuses that count as failures, such as 503 or 5xx. By default, "       \
+                    "each status stands for one of the errors in 'failureOn'",                     \
+     .example = "[5xx]"}
+
 static const struct schema_key breaker_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
@@ -168,12 +176,7 @@ static const struct schema_key breaker_keys[] = {
      .initial = FAULTY,
      .description = "Errors that count as failures. Other statuses count as successes",
      .example = "[timeout, overloaded]"},
-    {.name = "failureOnStatus",
-     .form = SCHEMA_LIST,
-     .type = SCHEMA_TEXT,
-     .description = "HTTP statuses that count as failures, such as 503 or 5xx. By default, "
-                    "each status stands for one of the errors in 'failureOn'",
-     .example = "[5xx]"},
+    FAILURE_ON_STATUS,
 };
 static const struct schema_object breaker_object = OBJECT("circuitBreaker", breaker_keys);
 
@@ -357,12 +360,7 @@ static const struct schema_key outlier_keys[] = {
      .initial = FAULTY,
      .description = "Errors that count as a failed attempt. Other statuses count as successes",
      .example = "[timeout, connection-refused]"},
-    {.name = "failureOnStatus",
-     .form = SCHEMA_LIST,
-     .type = SCHEMA_TEXT,
-     .description = "HTTP statuses that count as failures, such as 503 or 5xx. By default, "
-                    "each status stands for one of the errors in 'failureOn'",
-     .example = "[5xx]"},
+    FAILURE_ON_STATUS,
 };
 static const struct schema_object outlier_object = OBJECT("outlierDetection", outlier_keys);
 

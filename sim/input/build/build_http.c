@@ -221,14 +221,28 @@ bool build_http_is_proxy(struct view retry)
     return has_preset(retry, "envoy*") || has_preset(retry, "istio*");
 }
 
+/* gRPC gives the status UNAVAILABLE to a failed or broken connection, and to some HTTP statuses
+ * (doc/statuscodes.md and doc/http-grpc-status-mapping.md). */
+static bool retries_grpc_unavailable(struct view retry, const struct spec_client *client)
+{
+    return has_preset(retry, "grpc*") && (client->retry_on >> SQ_E_UNAVAILABLE & 1) != 0;
+}
+
 /* Istio's `unavailable` is a gRPC status in a response, and no broken connection. */
 static void read_endings(struct build *build, struct view retry, struct spec_client *client)
 {
-    const bool is_written = view_has(retry, "retryOnNoResponse");
-    const bool is_istio = has_preset(retry, "istio*") && preset_statuses(build, retry) != nullptr;
-    client->has_endings = is_written || is_istio;
-    client->retry_endings = is_written ? (uint32_t)build_statuses(retry, "retryOnNoResponse")
-                                       : 1U << SPEC_ENDING_REFUSED;
+    client->has_endings = true;
+    client->retry_endings = 1U << SPEC_ENDING_REFUSED;
+    if (view_has(retry, "retryOnNoResponse")) {
+        client->retry_endings = (uint32_t)build_statuses(retry, "retryOnNoResponse");
+    } else if (retries_grpc_unavailable(retry, client)) {
+        client->retry_endings |=
+            1U << SPEC_ENDING_RESET | (uint32_t)(client->retry_on >> SQ_E_TIMEOUT & 1)
+                                          << SPEC_ENDING_TIMEOUT;
+    } else {
+        client->has_endings =
+            has_preset(retry, "istio*") && preset_statuses(build, retry) != nullptr;
+    }
 }
 
 void build_http_retries(struct build *build, struct view retry, struct spec_client *client)
@@ -247,7 +261,9 @@ void build_http_retries(struct build *build, struct view retry, struct spec_clie
     if (view_has(retry, "retryOnStatus")) {
         return;
     }
-    const char *list = preset_statuses(build, retry);
+    const char *usual = preset_statuses(build, retry);
+    const char *list =
+        retries_grpc_unavailable(retry, client) ? preset_http_statuses(preset) : usual;
     if (is_aws && list != NULL) {
         spec_http_add(&client->retry_on_http, SPEC_HTTP_AWS_RETRIES, SPEC_HTTP_AWS_RETRIES);
     }
@@ -255,7 +271,7 @@ void build_http_retries(struct build *build, struct view retry, struct spec_clie
         const bool is_valid = add_statuses(&client->retry_on_http, list + at);
         ASSERT(is_valid);
     }
-    for (uint32_t code = SPEC_HTTP_STATUS_MIN; list == NULL && code < SPEC_HTTP_STATUS_END;
+    for (uint32_t code = SPEC_HTTP_STATUS_MIN; usual == NULL && code < SPEC_HTTP_STATUS_END;
          code++) {
         if ((client->retry_on >> spec_http_error(code) & 1) != 0) {
             spec_http_add(&client->retry_on_http, code, code);

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Each condition of Envoy and Istio against each way in which an attempt can end, through `squall import` and a real server.
+# Each condition of Envoy, Istio and gRPC against each way in which an attempt can end, through `squall import` and a real server.
 # The expected rows follow retry_state_impl.cc and outlier_detection_impl.cc of Envoy.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -65,11 +65,15 @@ metadata: {name: web}
 spec: {host: web, trafficPolicy: {loadBalancer: {simple: ROUND_ROBIN}, $3}}
 END
     squall import istio.yml rule.yml --part >policy.yml 2>/dev/null
+    policy_survives "$1" "$4"
+}
+policy_survives()
+{
     local limits='' ending
     for ending in "${endings[@]}"; do
         limits+="\"failures{status:${errors[$ending]:-http-$ending}}\": [count <= $1], "
     done
-    expect_outcome 99 "$survivors == \"$4\"" -- run --set "thresholds={$limits success: [rate > 1%]}"
+    expect_outcome 99 "$survivors == \"$2\"" -- run --set "thresholds={$limits success: [rate > 1%]}"
 }
 retried()
 {
@@ -92,6 +96,14 @@ retried '' refused
 ejected 'consecutive5xxErrors: 2, maxEjectionPercent: 50' '500 502 503 504 refused reset timeout'
 ejected 'consecutive5xxErrors: 0, consecutiveGatewayErrors: 2, maxEjectionPercent: 50' '502 503 504 refused reset timeout'
 ejected 'consecutive5xxErrors: 2' ''
+
+# gRPC has no timeout for an attempt, and maps the other endings as doc/http-grpc-status-mapping.md and doc/statuscodes.md say.
+cat >grpc.json <<'END'
+{"loadBalancingPolicy": "round_robin", "methodConfig": [{"name": [{}], "timeout": "0.5s", "retryPolicy": {"maxAttempts": 2,
+  "initialBackoff": "0.01s", "maxBackoff": "0.01s", "backoffMultiplier": 1, "retryableStatusCodes": ["UNAVAILABLE"]}}]}
+END
+squall import grpc.json --part >policy.yml 2>/dev/null
+policy_survives 0 '429 502 503 504 refused reset'
 
 # A breaker stops all attempts once it opens, so the success rate shows which statuses have counted.
 breaker='circuitBreaker: {enabled: true, slidingWindowSize: 4, minimumNumberOfCalls: 4, failureOnStatus: [409]}'
