@@ -2,8 +2,9 @@
  *
  * Routing policies. LEADER keeps one presumed leader for all calls of the caller, like a client
  * library with one leader cache. A failure advances it only if it still points at the failed node:
- * 100 calls that time out together must advance it by one node, not by 100. RANDOM and FIRST choose
- * per attempt. The other policies come from gRPC and Envoy:
+ * 100 calls that time out together must advance it by one node, not by 100. With `reads: any`, it
+ * sends reads as RANDOM does. RANDOM and FIRST choose per attempt. The other policies come from
+ * gRPC and Envoy:
  * - ROUND_ROBIN: each node in turn, starting at a random one (gRPC's round_robin, Envoy's
  *   ROUND_ROBIN);
  * - LEAST_REQUESTS: samples the configured number of nodes, with replacement, and takes the first
@@ -37,6 +38,7 @@
 #include "sim/client/balance.h"
 
 #include "sim/base/base.h"
+#include "sim/client/request.h"
 #include "sim/host/node.h"
 
 #include <stdlib.h>
@@ -225,6 +227,11 @@ sq_node balance_choose(struct balance *balance, const struct spec_client *policy
     uint32_t index = 0;
     switch (policy->route) {
     case SPEC_ROUTE_LEADER:
+        if (balance->spreads_reads && !request_changes(call->data, call->size)) {
+            index = draw(balance, count_choices(balance, &policy->outlier, now_ns));
+            break;
+        }
+        [[fallthrough]];
     case SPEC_ROUTE_PICK_FIRST:
         balance->turn = next_member(balance, balance->turn);
         return balance->first + balance->turn;

@@ -30,6 +30,7 @@ struct balance {
     uint32_t turn;
     uint32_t ejected;            /* number of ejected nodes */
     bool leaves_out;             /* ejected nodes are skipped; false: all nodes are used */
+    bool spreads_reads;          /* LEADER: a read goes to any node */
     const struct node *members;  /* the group's nodes; NULL: its membership cannot change */
     const struct node_set *near; /* NEAREST: the nodes at the minimum distance, by index */
     int64_t since_ns;            /* sweeps occur at whole intervals from this time */

@@ -594,6 +594,9 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
         rng_stream(world->seed, caller->name, caller->incarnation, "throttling");
     throttle_adopt(&stub->throttle, &policy->throttling, world_now(world));
     stub->balance.members = spec_runs_programs(group) ? &world->nodes[group->first] : NULL;
+    const bool is_audit = caller->endpoint >= world->node_count && !is_load(stub);
+    stub->balance.spreads_reads =
+        spec_runs_programs(group) && !is_audit && spec_program_of(group)->reads == SPEC_READS_ANY;
     call_slab_init(&stub->calls, caller->client);
     connection_adopt(stub);
     return stub;

@@ -6,6 +6,6 @@
 #ifndef SQUALL_SIM_ENGINE_H
 #define SQUALL_SIM_ENGINE_H
 
-#define ENGINE_NUMBER 39
+#define ENGINE_NUMBER 40
 
 #endif

@@ -38,6 +38,7 @@ struct packet {
     uint16_t references;
     uint32_t capacity;
     uint32_t size;
+    uint32_t wire_bytes; /* at least `size`; a reply may stand for a program's longer response */
     uint32_t status;     /* REPLY: enum sq_status */
     sq_node leader;      /* REPLY: hint */
     bool is_turned_away; /* REPLY: by a full inbox; the process never saw the request */
@@ -182,8 +183,10 @@ static inline uint32_t net_channel_trips(uint64_t call)
 uint32_t packet_client(const struct packet *packet);
 /* Sends a request. Bytes are copied. */
 void net_ask(struct net *net, const struct net_request *request);
-/* Answers a request from the node `from`. Bytes are copied. */
-void net_answer(struct net *net, sq_node from, const struct sq_reply_options *options);
+/* Answers a request from the node `from`. Bytes are copied. The reply uses the bandwidth of at
+ * least `wire_bytes`. */
+void net_answer(struct net *net, sq_node from, const struct sq_reply_options *options,
+                uint32_t wire_bytes);
 /* The time that the latest response took from a node to a caller, with jitter and delay faults.
  * Without one over TCP, it is net_distance. A connection's close takes as long. */
 int64_t net_reply_ns(struct net *net, struct net_way way);

@@ -4,6 +4,7 @@
 #include "sim/core/net.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/core/tcp.h"
 
 #include <string.h>
@@ -85,9 +86,12 @@ static struct packet *reply_of(struct net *net, sq_node from,
     return packet;
 }
 
-void net_answer(struct net *net, sq_node from, const struct sq_reply_options *options)
+void net_answer(struct net *net, sq_node from, const struct sq_reply_options *options,
+                uint32_t wire_bytes)
 {
-    net_send(net, reply_of(net, from, options));
+    struct packet *packet = reply_of(net, from, options);
+    packet->wire_bytes = max_u32(packet->wire_bytes, wire_bytes);
+    net_send(net, packet);
 }
 
 int64_t net_reply_ns(struct net *net, struct net_way way)

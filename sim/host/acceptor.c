@@ -38,7 +38,7 @@ static void answer(const struct node *node, const struct packet *packet, enum sq
         to.call = net_channel_call(packet->channel, 0);
     }
     net_answer(node->world->net, node->index,
-               &(struct sq_reply_options){.to = to, .status = status});
+               &(struct sq_reply_options){.to = to, .status = status}, 0);
 }
 
 uint32_t acceptor_limit(const struct node *node)

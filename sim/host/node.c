@@ -314,7 +314,8 @@ static void handle(struct node *node, struct item *item)
         if (model->request == NULL) {
             net_answer(
                 node->world->net, node->index,
-                &(struct sq_reply_options){.to = packet->reply_to, .status = SQ_E_NOT_SUPPORTED});
+                &(struct sq_reply_options){.to = packet->reply_to, .status = SQ_E_NOT_SUPPORTED},
+                0);
             break;
         }
         model->request(&node->env,
@@ -559,7 +560,7 @@ static void refuse(struct node *node, struct packet *packet, enum sq_status stat
         net_turn_away(node->world->net, node->index, packet->reply_to);
     } else {
         net_answer(node->world->net, node->index,
-                   &(struct sq_reply_options){.to = packet->reply_to, .status = status});
+                   &(struct sq_reply_options){.to = packet->reply_to, .status = status}, 0);
     }
     packet_unref(node->world->net, packet);
 }

@@ -156,6 +156,7 @@ struct node {
     const struct spec_client *policies; /* of the calls that it makes, as group->clients */
     struct stub **stubs;                /* by group called; NULL until first used */
     uint32_t stub_count;
+    uint32_t response_bytes; /* of its program, for which its next reply stands */
     enum sq_role role;
     const struct sq_model *model; /* of the group, which may be gone when the last process ends */
     uint32_t group_index;

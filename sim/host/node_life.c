@@ -150,6 +150,7 @@ void node_boot(struct node *node)
     node->main_busy = true;
     node->is_paused = false;
     node->has_left = false;
+    node->response_bytes = 0;
     node->has_disk_error = false;
     node->shown_bytes = 0;
     node->quiet_from = 0;

@@ -181,6 +181,7 @@ static void request(struct sq_env *env, const struct sq_request *request)
     traffic_set_request(env, request);
     protocol_request(process, request);
     traffic_set_request(env, NULL);
+    process->client_round_trip_ns = 0;
     run_after_handler(process);
 }
 
@@ -199,6 +200,8 @@ static void timer(struct sq_env *env, uint64_t tag)
         run_until_idle(process);
     } else if (tag == TIMER_SHARED) {
         run_until_idle(process);
+    } else if (tag == TIMER_TIMEOUT) {
+        connection_on_timer(process);
     } else if (tag == TIMER_DNS) {
         dns_expire(process);
         run_until_idle(process);

@@ -35,6 +35,7 @@ enum spec_protocol {
 };
 enum spec_cpu_model { SPEC_CPU_VIRTUAL, SPEC_CPU_HOST };
 enum spec_fs_group_policy { SPEC_FS_GROUP_ALWAYS, SPEC_FS_GROUP_ON_ROOT_MISMATCH };
+enum spec_on_timeout { SPEC_ON_TIMEOUT_CLOSE, SPEC_ON_TIMEOUT_WAIT, SPEC_ON_TIMEOUT_CANCEL };
 enum spec_reads { SPEC_READS_PRIMARY, SPEC_READS_ANY };
 enum spec_isolation {
     SPEC_ISOLATION_AUTO,

@@ -35,3 +35,10 @@ int64_t request_round_trip_ns(struct sq_env *env)
     return 2 * min_i64(packet->arrived_ns - packet->asked_ns,
                        net_reply_ns(node->world->net, (struct net_way){packet->to, packet->from}));
 }
+
+uint32_t request_swap_response_bytes(struct sq_env *env, uint32_t bytes)
+{
+    const uint32_t before = node_of(env)->response_bytes;
+    node_of(env)->response_bytes = bytes;
+    return before;
+}

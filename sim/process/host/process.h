@@ -23,12 +23,12 @@
 #define TIMER_DNS     (UINT64_MAX - 2) /* a delayed DNS response is due */
 #define TIMER_HEALTH  (UINT64_MAX - 3) /* the health check is due */
 #define TIMER_SHARED  (UINT64_MAX - 4) /* another node has changed a shared volume */
+#define TIMER_TIMEOUT (UINT64_MAX - 5) /* the caller of a built-in client may have given up */
 #define CONSOLE       0 /* the socket behind standard input and output with TRANSPORT_STDIO */
 
 struct process;
 struct connection;
 
-/* How host/ calls the parts above it. model.c connects these to deploy/ and protocol/. */
 /* Why a client has given up a connection with TLS. */
 enum client_failure {
     CLIENT_FINE,
@@ -37,6 +37,7 @@ enum client_failure {
     CLIENT_ALERTED,  /* it has ended the connection for another reason */
 };
 
+/* How host/ calls the parts above it. model.c connects these to deploy/ and protocol/. */
 struct process_hooks {
     /* Output for the node's log, or for the file of assertions. */
     void (*on_output)(struct process *process, struct shm_writer writer, bool is_assertions,
@@ -70,9 +71,11 @@ struct process {
     uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
     struct streams *streams;
     struct ssl_ctx_st *tls_context; /* NULL until a client uses TLS */
-    int64_t client_round_trip_ns;   /* of the latest request */
-    struct unix_bridge *bridges;    /* a list */
-    struct dns_server *dns;         /* NULL until the first query */
+    int64_t client_round_trip_ns;   /* for a connection that opens now */
+    sq_timer timeout_timer;
+    sq_time timeout_at;          /* of that timer, which has the tag TIMER_TIMEOUT */
+    struct unix_bridge *bridges; /* a list */
+    struct dns_server *dns;      /* NULL until the first query */
     sq_timer timer;
     sq_time timer_at;
     const struct protocol_ops *protocol;
@@ -211,7 +214,8 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash);
 
 /* Starts the network stack of the node. */
 void tcp_begin(struct process *process);
-/* Connects a simulated client to the port. Returns the socket; SHM_SOCKETS: nothing listens. */
+/* Connects a simulated client to the port. It may send immediately, but the program sees the socket
+ * only after `client_round_trip_ns`. Returns the socket; SHM_SOCKETS: nothing listens. */
 uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_address source,
                          struct connection *client);
 /* Handles an outbox record about a socket. */

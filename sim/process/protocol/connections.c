@@ -2,6 +2,7 @@
  *
  * Client connections and their queues of pending commands, for every protocol over TCP. Sessions
  * share as many connections as the option `connections` allows. One more carries signals. */
+#include "sim/base/order.h"
 #include "sim/host/pod/endpoints.h"
 #include "sim/host/program/first_reply.h"
 #include "sim/process/protocol/protocol.h"
@@ -10,6 +11,7 @@
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/request_window.h"
 #include "sim/process/host/net/tcp.h"
+#include "sim/process/host/net/tcp_message.h"
 #include "sim/process/host/net/tls.h"
 
 #include <stdio.h>
@@ -34,6 +36,16 @@ uint32_t connection_port(const struct process *process)
     return connection_port_of(process, process->env->self);
 }
 
+bool connection_open(struct process *process, struct connection *connection, uint32_t port,
+                     struct shm_address source)
+{
+    connection->size = 0;
+    connection->response_bytes = 0;
+    connection->due = 0;
+    connection->socket = tcp_open_client(process, port, source, connection);
+    return connection->socket != SHM_SOCKETS;
+}
+
 static struct connection *connect_at(struct process *process, const struct protocol_ops *protocol,
                                      uint32_t index)
 {
@@ -48,18 +60,21 @@ static struct connection *connect_at(struct process *process, const struct proto
         }
     }
     struct connection *connection = &process->connections[index];
-    if (connection->socket == SHM_SOCKETS) {
-        connection->protocol = protocol;
-        connection->socket = tcp_open_client(process, connection_port(process),
-                                             shm_client_address(index), connection);
-        if (connection->socket != SHM_SOCKETS && tls_options(env)->uses_tls) {
-            tls_begin(process, connection->socket, (struct tls_start){});
-        }
-        if (connection->socket != SHM_SOCKETS && protocol->opened != NULL) {
-            protocol->opened(process, connection);
-        }
+    if (connection->socket != SHM_SOCKETS) {
+        return connection;
     }
-    return connection->socket == SHM_SOCKETS ? NULL : connection;
+    connection->protocol = protocol;
+    if (!connection_open(process, connection, connection_port(process),
+                         shm_client_address(index))) {
+        return nullptr;
+    }
+    if (tls_options(env)->uses_tls) {
+        tls_begin(process, connection->socket, (struct tls_start){});
+    }
+    if (protocol->opened != NULL) {
+        protocol->opened(process, connection);
+    }
+    return connection;
 }
 
 struct connection *connection_for_session(struct process *process,
@@ -186,7 +201,10 @@ struct pending *connection_pop(struct connection *connection)
     SHM_ASSERT(connection->first != NULL);
     struct pending *pending = connection->first;
     connection->first = pending->next;
-    connection->last = connection->first == NULL ? NULL : connection->last;
+    if (connection->first == NULL) {
+        connection->last = NULL;
+        connection->due = 0;
+    }
     return pending;
 }
 
@@ -204,8 +222,11 @@ void connection_received(struct process *process, struct connection *connection,
     memcpy(connection->data + connection->size, data, size);
     connection->size += size;
     connection->data[connection->size] = '\0';
+    (void)request_swap_response_bytes(
+        env, (uint32_t)min_u64(connection->response_bytes + size, UINT32_MAX));
     const size_t used =
         connection->protocol->receive(process, connection, connection->data, connection->size);
+    connection->response_bytes = request_swap_response_bytes(env, 0);
     SHM_ASSERT(used <= connection->size);
     memmove(connection->data, connection->data + used, connection->size - used);
     connection->size -= used;
@@ -232,8 +253,71 @@ void connection_closed(struct process *process, struct connection *connection, b
         }
         env->mem->free(env, pending);
     }
-    if (connection->protocol->closed != NULL) {
+    if (connection->protocol->closed != NULL) { /* the close may complete a response */
+        (void)request_swap_response_bytes(env, connection->response_bytes);
         connection->protocol->closed(process, connection);
+        (void)request_swap_response_bytes(env, 0);
+    }
+}
+
+static void cancel_timer(struct process *process)
+{
+    if (process->timeout_timer != 0) {
+        process->env->clock->cancel(process->env, process->timeout_timer);
+        process->timeout_timer = 0;
+    }
+}
+
+/* One timer serves all connections. If it is too early, it only sets the next one. */
+static void set_timer(struct process *process, sq_time at)
+{
+    struct sq_env *env = process->env;
+    if (at != INT64_MAX && (process->timeout_timer == 0 || at < process->timeout_at)) {
+        cancel_timer(process);
+        process->timeout_at = at;
+        process->timeout_timer =
+            env->clock->start(env, max_i64(at - env->clock->monotonic(env), 0), TIMER_TIMEOUT);
+    }
+}
+
+void connection_await(struct process *process, struct connection *connection, sq_time deadline)
+{
+    SHM_ASSERT(connection->protocol->expired != nullptr);
+    if (program_options(process->env)->on_timeout != SPEC_ON_TIMEOUT_WAIT) {
+        connection->due = max_i64(deadline, 1);
+        set_timer(process, connection->due);
+    }
+}
+
+void connection_on_timer(struct process *process)
+{
+    const sq_time now = process->env->clock->monotonic(process->env);
+    sq_time next = INT64_MAX;
+    bool has_expired = false;
+    cancel_timer(process); /* this call may be for an older one */
+    for (uint32_t i = 1; i < process->streams->end; i++) {
+        const struct stream *stream = tcp_stream(process, i);
+        struct connection *connection = stream->kind == STREAM_CLIENT ? stream->client : nullptr;
+        if (connection != nullptr && connection->due > now) {
+            next = min_i64(next, connection->due);
+        } else if (connection != nullptr && connection->due != 0) {
+            connection->due = 0;
+            connection->protocol->expired(process, connection);
+            has_expired = true;
+        }
+    }
+    set_timer(process, next);
+    if (has_expired) {
+        run_until_idle(process);
+    }
+}
+
+void connection_abandon(struct process *process, struct connection *connection)
+{
+    tcp_close_client(process, connection->socket);
+    connection->socket = SHM_SOCKETS;
+    while (connection->first != nullptr) {
+        process->env->mem->free(process->env, connection_pop(connection));
     }
 }
 

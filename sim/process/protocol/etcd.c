@@ -480,6 +480,7 @@ const struct protocol_ops protocol_etcd = {
     .read_settings = etcd_read_settings,
     .receive = http_receive,
     .closed = http_closed,
+    .expired = http_expired,
     .timer = etcd_timer,
     .signal = etcd_signal,
     .read_log = etcd_read_log,

@@ -40,7 +40,6 @@ void exchange_open(struct sq_env *env, void *argument)
     if (!exchange->is_closed) {
         tcp_stream(process, link->connection.socket)->ends_at_fin = true;
         if (exchange->uses_tls) {
-            process->client_round_trip_ns = 0;
             tls_begin(process, link->connection.socket, (struct tls_start){});
         }
         tcp_send_client(process, link->connection.socket, exchange->request, false);

@@ -101,13 +101,21 @@ static void end_call(struct http_link *link, enum http_event event)
     if (call != NULL) {
         SHM_ASSERT(call->link == link);
         link->call = NULL;
+        link->connection.due = 0;
         call->link = NULL;
         call->kept = link->connection.socket != SHM_SOCKETS ? &link->connection : NULL;
         raise_event(link, call, event, link->body.size > 0 ? link->body.data : "");
     }
 }
 
-/* Makes room for one more call, as a client does that closes its connection at a timeout. */
+void http_expired(struct process *, struct connection *connection)
+{
+    struct http_link *link = (struct http_link *)connection;
+    disconnect(link);
+    end_call(link, HTTP_EVENT_CLOSED);
+}
+
+/* Makes room for one more call, if the caller of another one has timed out. */
 static bool has_room(struct process *process, const struct http_client *client)
 {
     struct sq_env *env = process->env;
@@ -126,8 +134,7 @@ static bool has_room(struct process *process, const struct http_client *client)
     if (oldest->call->deadline > env->clock->monotonic(env)) {
         return false;
     }
-    disconnect(oldest);
-    end_call(oldest, HTTP_EVENT_CLOSED);
+    http_expired(process, &oldest->connection);
     return true;
 }
 
@@ -161,8 +168,7 @@ static struct http_link *take_link(struct process *process, struct http_client *
     const struct shm_address source = client->kubelet != NULL
                                           ? tcp_kubelet_address(client->opened++)
                                           : shm_client_address(client->opened++ % ADDRESSES);
-    unused->connection.socket = tcp_open_client(process, client->port, source, &unused->connection);
-    if (unused->connection.socket == SHM_SOCKETS) {
+    if (!connection_open(process, &unused->connection, client->port, source)) {
         return NULL;
     }
     tcp_stream(process, unused->connection.socket)->ends_at_fin = client->is_generic;
@@ -240,6 +246,9 @@ enum sq_status http_post(struct process *process, struct http_client *client,
         return SQ_E_REFUSED;
     }
     begin_call(link, call);
+    if (!call->is_stream && call->deadline != 0) {
+        connection_await(process, &link->connection, call->deadline);
+    }
     /* Before Go's server responds, it discards the request body unless it will close the
      * connection afterwards. */
     char framing[64] = "Connection: close\r\nTransfer-Encoding: chunked";

@@ -56,7 +56,7 @@ struct http_call {
     struct http_buffer *headers;
     /* A stream has its own connection, on which both bodies stay open. */
     bool is_stream;
-    /* After this monotonic time, the call is closed if another one needs its connection. */
+    /* The monotonic time at which the caller gives up. With http_post, 0 is none. */
     sq_time deadline;
     bool is_head;           /* the response has no body */
     bool is_aws;            /* the client is an AWS SDK, which has its own header for Retry-After */
@@ -96,9 +96,10 @@ void http_report_foreign(struct process *process, const char *problem, struct sq
 /* True if the response says that its port needs TLS. */
 bool http_demands_tls(const struct http_call *call, const char *body);
 
-/* For protocol_ops.receive and .closed. */
+/* For protocol_ops.receive, .closed and .expired. */
 size_t http_receive(struct process *process, struct connection *connection, const char *data,
                     size_t size);
 void http_closed(struct process *process, struct connection *connection);
+void http_expired(struct process *process, struct connection *connection);
 
 #endif

@@ -551,7 +551,8 @@ static void on_response(struct http_call *call, enum http_event event, const cha
                (struct sq_reply_options){.status = is_write(slot) ? SQ_E_CRASH : SQ_E_UNAVAILABLE});
         return;
     }
-    if (!is_not_leader(slot) && follow_to_tls(slot, text)) {
+    const bool is_for_leader = is_not_leader(slot);
+    if (!is_for_leader && follow_to_tls(slot, text)) {
         return;
     }
     slot->upgrade = (struct http_upgrade){};
@@ -561,7 +562,7 @@ static void on_response(struct http_call *call, enum http_event event, const cha
         first_reply_on_valid(env);
     }
     env->trace->always(env, true, SPEC_REPLIES_CHECK, NULL);
-    if (is_not_leader(slot)) {
+    if (is_for_leader) {
         note_response(slot, NULL, text);
         fail_with(slot, SQ_E_NOT_LEADER, (struct spec_http_failure){SPEC_HTTP_MAGIC, call->status});
     } else {
@@ -661,8 +662,10 @@ static void send_request(struct slot *slot)
     }
     const enum sq_status status = http_send(process, client, &slot->call, &service->message);
     client->server_name = nullptr;
+    process->client_round_trip_ns = 0;
     if (status == SQ_OK) {
-        set_timer(slot, slot->call.deadline);
+        const bool waits = program_options(process->env)->on_timeout == SPEC_ON_TIMEOUT_WAIT;
+        set_timer(slot, waits ? NEVER : slot->call.deadline);
     } else if (status == SQ_E_OVERLOADED) {
         wait_for_accept_queue(slot);
     } else {

@@ -14,6 +14,7 @@
 #define LOGIN_PAUSE_NS 1000000000
 #define DEFAULT_PORT   5432
 #define DEFAULT_USER   "postgres"
+#define CANCEL_CODE    80877102
 #define ADDRESSES      (1U << 20)
 
 /* ---------------------------------------------------------------------------------- connections */
@@ -23,6 +24,18 @@ static bool is_open(const struct postgres_link *link)
 {
     const uint32_t socket = link->connection.socket;
     return socket != SHM_SOCKETS && link->process->shm->net.socket[socket].state == SOCKET_OPEN;
+}
+
+static bool open_connection(struct process *process, struct connection *connection)
+{
+    struct postgres *postgres = process->protocol_state;
+    const uint32_t port = program_options(process->env)->port;
+    const bool is_connected = connection_open(process, connection, port != 0 ? port : DEFAULT_PORT,
+                                              shm_client_address(postgres->opened++ % ADDRESSES));
+    if (is_connected) {
+        tcp_stream(process, connection->socket)->ends_at_fin = true;
+    }
+    return is_connected;
 }
 
 void postgres_send(struct postgres_link *link, const char *data, size_t size)
@@ -62,10 +75,40 @@ static void postgres_closed(struct process *process, struct connection *connecti
     disconnect(link, SQ_E_UNAVAILABLE);
 }
 
+/* The server closes this connection when it has signaled the backend, whose statement then fails.
+ */
+static void cancel_statement(struct postgres_link *link)
+{
+    char request[8 + sizeof(link->backend_key)];
+    postgres_write_integer(request, sizeof(request));
+    postgres_write_integer(request + 4, CANCEL_CODE);
+    memcpy(request + 8, link->backend_key, sizeof(link->backend_key));
+    if (link->canceling.socket != SHM_SOCKETS) {
+        connection_abandon(link->process, &link->canceling);
+    }
+    if (open_connection(link->process, &link->canceling)) {
+        tcp_send_client(link->process, link->canceling.socket,
+                        (struct sq_buffer){request, sizeof(request)}, true);
+    }
+}
+
+/* A pause ends by itself, with a ROLLBACK. */
+static void postgres_expired(struct process *process, struct connection *connection)
+{
+    struct postgres_link *link = (struct postgres_link *)connection;
+    const bool cancels = program_options(process->env)->on_timeout == SPEC_ON_TIMEOUT_CANCEL;
+    if (!cancels || link->phase == POSTGRES_LOGIN) {
+        disconnect(link, SQ_E_TIMEOUT);
+    } else if (link->phase != POSTGRES_PAUSE && link->phase != POSTGRES_ROLLBACK) {
+        cancel_statement(link);
+    }
+}
+
 /* Prefers an idle link to a closed one. If the pool is full, it closes the connection of a request
- * that has timed out, as that request's client would have done. NULL: there is none. */
+ * that has timed out. NULL: there is none. */
 static struct postgres_link *take_link(struct process *process)
 {
+    static const struct protocol_ops canceling_ops = {.name = "cancel"};
     struct postgres *postgres = process->protocol_state;
     struct sq_env *env = process->env;
     struct postgres_link *unused = NULL;
@@ -85,6 +128,7 @@ static struct postgres_link *take_link(struct process *process)
         unused = env->mem->alloc(env, sizeof(*unused));
         *unused = (struct postgres_link){
             .connection = {.protocol = &protocol_postgres, .socket = SHM_SOCKETS},
+            .canceling = {.protocol = &canceling_ops, .socket = SHM_SOCKETS},
             .next = postgres->links,
             .process = process};
         postgres->links = unused;
@@ -131,20 +175,14 @@ static void log_in(struct postgres_link *link)
     struct process *process = link->process;
     struct postgres *postgres = process->protocol_state;
     struct sq_env *env = process->env;
-    const uint32_t port = program_options(env)->port;
     if (env->clock->monotonic(env) < postgres->barred_until) {
         disconnect(link, SQ_E_UNAVAILABLE);
         return;
     }
-    link->connection.size = 0;
-    link->connection.socket =
-        tcp_open_client(process, port != 0 ? port : DEFAULT_PORT,
-                        shm_client_address(postgres->opened++ % ADDRESSES), &link->connection);
-    if (link->connection.socket == SHM_SOCKETS) {
+    if (!open_connection(process, &link->connection)) {
         disconnect(link, SQ_E_REFUSED);
         return;
     }
-    tcp_stream(process, link->connection.socket)->ends_at_fin = true;
     if (tls_options(env)->uses_tls) {
         static const char ssl_request[] = {0, 0, 0, 8, 0x04, (char)0xd2, 0x16, 0x2f};
         tls_begin(
@@ -212,6 +250,9 @@ static const char *on_message(struct postgres_link *link, const struct postgres_
 {
     if (message->type == 'E' || message->type == 'N') {
         return on_error(link, message);
+    }
+    if (message->type == 'K' && message->size == sizeof(link->backend_key)) {
+        memcpy(link->backend_key, message->body, message->size);
     }
     if (strchr("SKAvT", message->type) != NULL) { /* parameters, keys and column names */
         return NULL;
@@ -290,6 +331,9 @@ static void begin(struct process *process, struct sq_reply_to reply_to,
     } else {
         log_in(link);
     }
+    if (link->transaction != NULL) {
+        connection_await(process, &link->connection, link->transaction->deadline);
+    }
 }
 
 static void postgres_request(struct process *process, const struct sq_request *request)
@@ -356,6 +400,7 @@ const struct protocol_ops protocol_postgres = {
     .read_settings = postgres_read_settings,
     .receive = postgres_receive,
     .closed = postgres_closed,
+    .expired = postgres_expired,
     .timer = postgres_timer,
     .signal = postgres_signal,
     .read_log = postgres_read_log,

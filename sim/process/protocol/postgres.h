@@ -52,6 +52,8 @@ struct postgres_link {
     enum postgres_phase phase;
     uint64_t timer_tag; /* POSTGRES_PAUSE */
     struct postgres_login login;
+    char backend_key[8];         /* the process ID and the secret, for a CancelRequest */
+    struct connection canceling; /* carries the latest such request */
     struct postgres_transaction *transaction; /* NULL if the link is closed or idle */
 };
 

@@ -119,6 +119,7 @@ void postgres_transaction_end(struct postgres_link *link, enum sq_status status)
     env->mem->free(env, transaction->results.data);
     env->mem->free(env, transaction);
     link->transaction = NULL;
+    link->connection.due = 0;
 }
 
 /* -------------------------------------------------------------------------------------- queries */

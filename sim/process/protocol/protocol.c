@@ -26,6 +26,12 @@ const char *protocol_refuse(const struct spec_program *options)
     if (options->initial_copies > 0 && protocol->prepare == NULL) {
         return "'initialCopies' needs `protocol: client`";
     }
+    if (options->on_timeout == SPEC_ON_TIMEOUT_CANCEL && protocol != &protocol_postgres) {
+        return "onTimeout: only `protocol: postgres` can cancel; write 'close' or 'wait'";
+    }
+    if (options->on_timeout == SPEC_ON_TIMEOUT_WAIT && protocol->closed == nullptr) {
+        return "'onTimeout' needs the protocol http, postgres, redis or etcd";
+    }
     return protocol->refuse != NULL ? protocol->refuse(options) : NULL;
 }
 

@@ -44,6 +44,8 @@ struct protocol_ops {
     void (*opened)(struct process *process, struct connection *connection);
     /* The program closed the connection. Its pending requests have already failed. */
     void (*closed)(struct process *process, struct connection *connection);
+    /* The time of connection_await has come, and the connection is still open. */
+    void (*expired)(struct process *process, struct connection *connection);
     /* A timer of the protocol expired. Its tag must differ from the TIMER_ constants. */
     void (*timer)(struct process *process, uint64_t tag);
     /* A signal from the scenario. NULL: the first protocol of protocols.def handles it. */
@@ -93,6 +95,8 @@ struct connection {
     uint32_t socket;          /* SHM_SOCKETS: not connected */
     bool was_reset;           /* the program ended it last with a reset, and not with a FIN */
     int64_t closed_ns;        /* kernel_now at that end */
+    sq_time due;              /* of connection_await; 0: no caller waits */
+    uint32_t response_bytes;  /* received since the last reply to a caller */
     struct idle_socket *idle; /* belongs to idle_pool.c */
     struct pending *first;    /* oldest first */
     struct pending *last;
@@ -106,6 +110,16 @@ struct connection {
 uint32_t connection_port(const struct process *process);
 /* The same for any node of the group. The nodes of a cluster can differ. */
 uint32_t connection_port_of(const struct process *process, sq_node node);
+/* Connects to a port of the program. False: nothing listens, or the node has no free socket. */
+bool connection_open(struct process *process, struct connection *connection, uint32_t port,
+                     struct shm_address source);
+/* A caller waits for a response on the connection until this monotonic time. Then the protocol's
+ * `expired` runs, unless `due` has changed, or the option `onTimeout` is `wait`. */
+void connection_await(struct process *process, struct connection *connection, sq_time deadline);
+/* Handles TIMER_TIMEOUT. */
+void connection_on_timer(struct process *process);
+/* Closes the connection from the client's side, and forgets its pending commands. */
+void connection_abandon(struct process *process, struct connection *connection);
 /* Return the connection of a client session, or the one reserved for signals, and connect it if
  * necessary. NULL: nothing listens on the port, or the node has no free socket. */
 struct connection *connection_for_session(struct process *process,

@@ -553,6 +553,12 @@ static void redis_closed(struct process *process, struct connection *connection)
     }
 }
 
+static void redis_expired(struct process *process, struct connection *connection)
+{
+    connection_state_of(process->env, connection)->role = SQ_OK;
+    connection_abandon(process, connection);
+}
+
 const struct protocol_ops protocol_redis = {
     .name = "redis",
     .transport = TRANSPORT_TCP,
@@ -562,6 +568,7 @@ const struct protocol_ops protocol_redis = {
     .receive = redis_receive,
     .opened = redis_log_in,
     .closed = redis_closed,
+    .expired = redis_expired,
     .signal = redis_tell,
     .read_settings = redis_read_settings,
     .read_log = redis_read_log,

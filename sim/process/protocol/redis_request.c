@@ -2,6 +2,7 @@
  *
  * Turns the requests of simulated clients into Redis commands, and keeps the epochs of the role
  * cache. */
+#include "sim/base/order.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_values.h"
 #include "sim/process/host/net/tcp.h"
@@ -119,6 +120,7 @@ static struct awaited *expect(const struct writing *writing, enum expected expec
 static struct awaited *put_prelude(const struct writing *writing, const char *command,
                                    enum expected expected)
 {
+    SHM_ASSERT(strlen(command) <= connection_room(writing->process, writing->connection));
     tcp_send_client(writing->process, writing->connection->socket,
                     (struct sq_buffer){command, strlen(command)}, true);
     return expect(writing, expected, true);
@@ -453,6 +455,10 @@ static void send_request(struct process *process, const struct sq_request *reque
             program_options(env)->wait > 0 && changes(request->data, asked.kind, steps);
         const bool is_sent = steps > 0 ? send_steps(&writing, request, steps, waits)
                                        : send_plain(&writing, &asked, waits);
+        if (is_sent) { /* a shared connection stays open while any caller waits */
+            connection_await(process, writing.connection,
+                             max_i64(writing.connection->due, request->deadline));
+        }
         if (is_sent && waits) {
             send_wait(&writing);
         }

@@ -97,17 +97,17 @@ doubted()
 }
 
 # ---------------------------------------------------------------------------------------------- handshakes
-expect_outcome 0 -- run "$tls" "$(takes 2 1)" "$(called 'localhost localhost')" --recheck 100%
-expect_outcome 0 -- run "$tls" "$(takes 3 1)" "$variable.VERSION=TLSv1_2" "$(called 'a.test a.test:443' 'Host: "a.test:443"')"
-expect_outcome 0 -- run "$tls" "$(takes 2 1)" "$option.tlsServerName=b.test" "$(called 'b.test localhost')"
-expect_outcome 0 -- run "$tls" "$(takes 2 1)" "$(called 'None 10.0.0.1' 'Host: 10.0.0.1')"
+expect_outcome 0 -- run "$tls" "$(takes 3 1)" "$(called 'localhost localhost')" --recheck 100%
+expect_outcome 0 -- run "$tls" "$(takes 4 1)" "$variable.VERSION=TLSv1_2" "$(called 'a.test a.test:443' 'Host: "a.test:443"')"
+expect_outcome 0 -- run "$tls" "$(takes 3 1)" "$option.tlsServerName=b.test" "$(called 'b.test localhost')"
+expect_outcome 0 -- run "$tls" "$(takes 3 1)" "$(called 'None 10.0.0.1' 'Host: 10.0.0.1')"
 expect_outcome 3 "$(doubted incompatible-server 'without TLS')" -- run "$tls" "$option.port=80"
 expect_outcome 3 "$(doubted incompatible-server n1)" -- run "$option.port=443"
 
 # ---------------------------------------------------------------------------------------------- certificates
 mutual=("$tls" "$variable.ROOT=./root.crt")
 own=("$option.tlsCertificate=./client.crt" "$option.tlsKey=./client.key")
-expect_outcome 0 -- run "${mutual[@]}" "${own[@]}" "$(takes 2 1)" --recheck 100%
+expect_outcome 0 -- run "${mutual[@]}" "${own[@]}" "$(takes 3 1)" --recheck 100%
 expect_outcome 3 "$(doubted rejected-login tlsCertificate)" -- run "${mutual[@]}"
 cat stranger.crt stranger.key >stranger.pem
 expect_outcome 3 "$(doubted rejected-login tlsCertificate)" -- run "${mutual[@]}" "$option.tlsCertificate=./stranger.pem"
@@ -115,10 +115,10 @@ expect 2 tlsKey -- run "$tls" "$option.tlsCertificate=./client.crt" "$option.tls
 expect 2 tlsCertificate -- run "$tls" "$option.tlsCertificate=./missing.crt"
 
 # ---------------------------------------------------------------------------------------------- redirects
-expect_outcome 0 -- run "$(takes 3 2)" "$(called 'shop.test shop.test')"
-expect_outcome 0 -- run "$(takes 3 2)" "$variable.STATUS=302" "$variable.TARGET=https://shop.test:443PATH"
-expect_outcome 0 -- run "$(takes 1 1)" --set 'load.users.requests=[{path: /name, success: [301]}]'
-expect_outcome 0 -- run "$(takes 1 1)" "$variable.STATUS=302" "$variable.TARGET=https://shop.test/login"
+expect_outcome 0 -- run "$(takes 5 2)" "$(called 'shop.test shop.test')"
+expect_outcome 0 -- run "$(takes 5 2)" "$variable.STATUS=302" "$variable.TARGET=https://shop.test:443PATH"
+expect_outcome 0 -- run "$(takes 2 1)" --set 'load.users.requests=[{path: /name, success: [301]}]'
+expect_outcome 0 -- run "$(takes 2 1)" "$variable.STATUS=302" "$variable.TARGET=https://shop.test/login"
 for target in https://shop.test:8443PATH https://elsewhere.test/login; do
     expect_outcome 3 "$(doubted incompatible-server HTTPS)" -- run "$variable.TARGET=$target" --set 'thresholds={success: [rate > 50%]}'
 done

@@ -74,6 +74,7 @@ void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer 
 void tcp_reset_client(struct process *process, uint32_t socket);
 /* The same with a FIN. Data that the program sends afterwards causes a reset. */
 void tcp_close_client(struct process *process, uint32_t socket);
+/* True if a simulated client would find a listener on the port. */
 bool tcp_has_listener(const struct process *process, uint32_t port);
 /* True if the listener that this client would reach has a full accept queue. */
 bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct shm_address source);

@@ -83,6 +83,12 @@ static bool is_full(const struct shm_socket *listener)
     return listener->backlog_count > listener->backlog_max;
 }
 
+static void on_overflow(struct process *process, const struct shm_socket *listener)
+{
+    process->shm->net.counters.listen_overflows++;
+    tcp_hint(process, TCP_HINT_OVERFLOW, listener->inet.own.port);
+}
+
 /* A socket that is not yet in the accept queue; 0: none is free. */
 static uint32_t new_socket(struct process *process, const struct shm_socket *listener,
                            const struct shm_inet *ends)
@@ -154,11 +160,42 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
     if (socket == 0) {
         return SHM_SOCKETS;
     }
+    struct stream *stream = tcp_stream(process, socket);
+    *stream = (struct stream){.kind = STREAM_CLIENT, .client = client, .traffic = end};
     tcp_socket(process, socket)->tcp.phase = CONNECT_DONE;
-    shm_backlog_push(process->shm, listener, socket);
-    *tcp_stream(process, socket) =
-        (struct stream){.kind = STREAM_CLIENT, .client = client, .traffic = end};
+    if (process->client_round_trip_ns > 0) {
+        stream->is_pending = true;
+        stream->pending_ns = kernel_now(process->env) + process->client_round_trip_ns;
+        stream->probe_ns = stream->pending_ns;
+        kernel_set_timer(process->env, stream->probe_ns);
+    } else {
+        shm_backlog_push(process->shm, listener, socket);
+    }
     return socket;
+}
+
+/* If the accept queue has filled during the handshake, the client retransmits its request. */
+void tcp_accept_client(struct process *process, uint32_t socket)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    struct connection *client = stream->client;
+    struct shm_socket *listener = find_listener(process, &tcp_socket(process, socket)->inet, true);
+    const int64_t now_ns = kernel_now(process->env);
+    SHM_ASSERT(stream->kind == STREAM_CLIENT && stream->is_pending);
+    if (listener != nullptr && !is_full(listener)) {
+        stream->is_pending = false;
+        shm_backlog_push(process->shm, listener, socket);
+    } else if (listener != nullptr && client != nullptr) {
+        on_overflow(process, listener);
+        stream->probe_ns =
+            now_ns + min_i64(now_ns - stream->pending_ns + DATA_RETRY_NS, RETRY_NS_MAX);
+        kernel_set_timer(process->env, stream->probe_ns);
+    } else {
+        tcp_fail(process, socket, ECONNRESET);
+        if (client != nullptr) {
+            process->hooks->on_client_close(process, client, true);
+        }
+    }
 }
 
 /* ------------------------------------------------------------------------------------ programs */
@@ -216,12 +253,6 @@ static bool is_syn_queue_full(struct process *process, const struct shm_socket *
     return count > listener->backlog_max ||
            (settings->tcp_syncookies == COOKIES_NEVER &&
             settings->tcp_max_syn_backlog - count < settings->tcp_max_syn_backlog / 4);
-}
-
-static void on_overflow(struct process *process, const struct shm_socket *listener)
-{
-    process->shm->net.counters.listen_overflows++;
-    tcp_hint(process, TCP_HINT_OVERFLOW, listener->inet.own.port);
 }
 
 void tcp_accept_on_request(struct process *process, sq_node from, const struct message *message)

@@ -13,6 +13,8 @@ void tcp_accept_on_request(struct process *process, sq_node from, const struct m
 bool tcp_accept_on_message(struct process *process, uint32_t socket);
 /* The same after a timer, if a retransmission is due. */
 bool tcp_accept_on_timer(struct process *process, uint32_t socket);
+/* The same for the socket of a simulated client, whose ACK or retransmission arrives now. */
+void tcp_accept_client(struct process *process, uint32_t socket);
 /* How well the best listener matches a destination; 0: none does. */
 uint32_t tcp_accept_match(const struct process *process, struct shm_endpoint to);
 

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The request of a simulated client has already crossed the network, so the data of its connection
- * needs no further time. The exception is Nagle's algorithm in the program. Like Linux, a client
- * delays its acknowledgements after it has sent a request soon after a response. A small write then
- * waits if an earlier one is unacknowledged. A response that is smaller than a segment and ends
- * with MSG_MORE causes no acknowledgement, so it waits for the timer. With TCP_CORK, the last
- * partial segment of any response does. */
+ * needs no further time, apart from the handshake and Nagle's algorithm in the program. Like Linux,
+ * a client delays its acknowledgements after it has sent a request soon after a response. A small
+ * write then waits if an earlier one is unacknowledged. A response that is smaller than a segment
+ * and ends with MSG_MORE causes no acknowledgement, so it waits for the timer. With TCP_CORK, the
+ * last partial segment of any response does. */
 #include "sim/process/host/net/tcp_client.h"
 
 #include "sim/base/order.h"
+#include "sim/process/host/net/tcp_accept.h"
 #include "sim/process/host/net/tcp_output.h"
 #include "sim/process/host/net/tls.h"
 
@@ -176,12 +177,17 @@ void tcp_client_write(struct process *process, struct shm_record_send send, stru
     }
 }
 
+static bool has_timer(const struct stream *stream)
+{
+    return stream->is_pending || stream->out.size > 0;
+}
+
 bool tcp_client_on_timer(struct process *process, uint32_t socket)
 {
     const struct stream *stream = tcp_stream(process, socket);
     const bool has_sent = stream->tls != nullptr && tls_on_timer(process, socket);
-    const bool is_due = stream->out.size > 0 && stream->probe_ns <= kernel_now(process->env);
-    if (stream->out.size > 0 && !is_due) {
+    const bool is_due = has_timer(stream) && stream->probe_ns <= kernel_now(process->env);
+    if (has_timer(stream) && !is_due) {
         kernel_set_timer(process->env, stream->probe_ns);
     }
     process->streams->has_due_clients |= is_due;
@@ -196,7 +202,11 @@ void tcp_client_release_due(struct process *process)
     process->streams->has_due_clients = false;
     for (uint32_t i = 1; i < process->streams->end; i++) {
         struct stream *stream = tcp_stream(process, i);
-        if (stream->kind == STREAM_CLIENT && stream->out.size > 0 && stream->probe_ns <= now_ns) {
+        const bool is_due =
+            stream->kind == STREAM_CLIENT && has_timer(stream) && stream->probe_ns <= now_ns;
+        if (is_due && stream->is_pending) {
+            tcp_accept_client(process, i);
+        } else if (is_due) {
             tcp_output_expire_delay(&stream->out, now_ns);
             tcp_client_release(process, i);
         }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The client's first message arrives with its request. Each of its later messages in the handshake
- * answers the server, and so waits for a round trip. No session is resumed.
+ * The client's first message arrives with the end of TCP's handshake. Each of its later messages in
+ * the handshake answers the server, and so waits for a round trip. No session is resumed.
  *
- * Example: with TLS 1.3 and a round trip of 100 ms, the program gets the ClientHello when the
- * request reaches the node, and the request itself 100 ms later. */
+ * Example: with TLS 1.3 and a round trip of 100 ms, the program gets the ClientHello when it
+ * accepts the connection, and the request itself 100 ms later. */
 #include "sim/process/host/net/tls.h"
 
 #include "sim/base/base.h"
@@ -66,8 +66,7 @@ static void clear(BIO *memory)
     (void)libssl.BIO_ctrl(memory, BIO_CTRL_RESET, 0, nullptr);
 }
 
-/* -------------------------------------------------------------------------------- to the program
- */
+/* ------------------------------------------------------------------------------- to the program */
 
 /* A connection that has failed drops the data. */
 static void encrypt(struct tls *tls, struct sq_buffer data)
@@ -137,8 +136,7 @@ uint32_t tls_held_bytes(struct process *process, uint32_t socket)
                           : 0;
 }
 
-/* ------------------------------------------------------------------------------ from the program
- */
+/* ----------------------------------------------------------------------------- from the program */
 
 /* Takes the result of a call of the library, before libssl_leave. A FIN follows the server's notice
  * that it closes. */
@@ -214,8 +212,7 @@ void tls_receive(struct process *process, uint32_t socket, struct sq_buffer data
     }
 }
 
-/* ------------------------------------------------------------------------------------ life cycle
- */
+/* ----------------------------------------------------------------------------------- life cycle */
 
 /* RFC 6066 allows no address as a server name. */
 static void name_server(SSL *ssl, const char *name)
