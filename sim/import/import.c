@@ -323,10 +323,10 @@ static const char *load(const struct import_options *options, struct arena *aren
 static const struct yaml_node *
 parse_policies(struct import *import, const struct import_options *options, struct diag *diag)
 {
-    const struct yaml_node *all = yaml_sequence_new(import->arena, whole_file(import), NULL, 0);
-    bool has_policy = false;
-    bool has_workload = false;
-    for (uint32_t i = 0; i <= options->further_path_count; i++) {
+    const uint32_t file_count = options->further_path_count + 1;
+    const struct yaml_node **files = arena_alloc_array(import->arena, file_count, sizeof(*files));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < file_count; i++) {
         const char *path = i > 0 ? options->further_paths[i - 1] : import->path;
         const char *text = i > 0 ? load(&(struct import_options){.path = path}, import->arena, diag)
                                  : import->text;
@@ -335,17 +335,22 @@ parse_policies(struct import *import, const struct import_options *options, stru
         if (own == NULL) {
             return NULL;
         }
-        own = document_unwrap(own, import->arena);
-        const struct yaml_node **items =
-            arena_alloc_array(import->arena, all->count + own->count + 1, sizeof(*items));
-        for (uint32_t k = 0; k < all->count + own->count; k++) {
-            items[k] = k < all->count ? all->items[k] : own->items[k - all->count];
-            has_policy |= istio_fits(items[k]);
-            has_workload |= kubernetes_fits(items[k]);
-        }
-        all = yaml_sequence_new(import->arena, all->place, items, all->count + own->count);
+        files[i] = document_unwrap(own, import->arena);
+        count += files[i]->count;
     }
-    return options->kind != NULL || (has_policy && !has_workload) ? all : NULL;
+    const struct yaml_node **items = arena_alloc_array(import->arena, count + 1, sizeof(*items));
+    bool has_policy = false;
+    bool has_workload = false;
+    for (uint32_t i = 0, at = 0; i < file_count; i++) {
+        for (uint32_t k = 0; k < files[i]->count; k++) {
+            items[at++] = files[i]->items[k];
+            has_policy |= istio_fits(files[i]->items[k]);
+            has_workload |= kubernetes_fits(files[i]->items[k]);
+        }
+    }
+    return options->kind != NULL || (has_policy && !has_workload)
+               ? yaml_sequence_new(import->arena, whole_file(import), items, count)
+               : NULL;
 }
 
 static const struct import_kind *read_any(struct import *import,
