@@ -15,7 +15,8 @@
  *    for 75 s after an outage began, and while a backlog drains. After a relapse, it must stay well
  *    for twice as long as it did before. A recovery test replaces that patience with its deadline.
  * 4. If it still has not recovered, or a replica or extra work has not (loop_rule.c), the
- *    mitigated branch runs. An inconclusive mitigation is made 4 times as long.
+ *    mitigated branch runs. An inconclusive mitigation is made 4 times as long, and again if a
+ *    backlog is likely.
  * 5. A mitigation gets the credit (`metastable`) only if the branch as written has had 1.5 times as
  *    long to recover. Any other failure (`permanent`, `degraded`) must last for 5 minutes.
  *
@@ -334,9 +335,10 @@ static bool mitigate(struct deciding *deciding, enum spec_probe probe)
     const enum arm_outcome outcome = outcome_of(deciding, ARM_PROBE);
     const bool may_hide_backlog = outcome_of(deciding, ARM_DOUBLED) == ARM_STUCK &&
                                   (outcome == ARM_DEGRADED || outcome == ARM_STUCK);
-    *request = lengthen(deciding->arms, deciding->test->is_implied && outcome != ARM_DRAINING
-                                            ? VERDICT_LONGER_FACTOR
-                                            : VERDICT_LONGER_FACTOR * VERDICT_LONGER_FACTOR);
+    const bool expects_backlog = !deciding->test->is_implied || outcome == ARM_DRAINING ||
+                                 arm_series_is_storm(&deciding->arms->of[ARM_DOUBLED]);
+    *request = lengthen(deciding->arms,
+                        VERDICT_LONGER_FACTOR * (expects_backlog ? VERDICT_LONGER_FACTOR : 1));
     return (outcome != ARM_DRAINING && !may_hide_backlog) || request->until_ns == 0;
 }
 

@@ -87,6 +87,9 @@ storm=(--set thresholds=null --set time.limit=10s --set load.users.rate=10/s
     --set 'client={timeout: 500ms, deadline: none, retry: {maxAttempts: 4, backoff: none}}'
     --set 'faults=[{name: stall, kind: NodeChaos, action: pause, at: 2s, duration: 2s}]')
 expect_outcome 1 '.cells[0].arms.metastable == 1' -- run "${storm[@]}" "$(costs 70ms)"
+# The abandoned requests occupy the server for most of a minute, and no client sees their responses.
+expect_outcome 1 '.cells[0].arms.metastable == 1' -- run "${storm[@]}" --set system.options.cpuPerRequest=300ms --set load.users.rate=2/s \
+    --set client.retry.maxAttempts=10
 expect_outcome 3 "$close" -- run "${storm[@]}" "$(costs 35ms)"
 expect_outcome 3 "$close" -- run "${storm[@]}" "$(costs 20ms)"
 expect_outcome 0 -- run "${storm[@]}" "$(costs 5ms)"
