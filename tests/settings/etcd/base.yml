@@ -8,12 +8,12 @@ system:
   options:
     protocol: etcd
     requires: {etcd: etcd-server, etcdctl: etcd-client}
-    environment: {PEER_SCHEME: http, CLIENT_SCHEME: http}
+    environment: {PEER_SCHEME: http, CLIENT_SCHEME: http, DATA: data}
     command:
       - sh
       - -c
       - |
-        exec etcd --name=${{name}} --data-dir=data --initial-cluster=${{nodes "{name}=$PEER_SCHEME://{name}:2380"}} \
+        exec etcd --name=${{name}} --data-dir=$DATA --initial-cluster=${{nodes "{name}=$PEER_SCHEME://{name}:2380"}} \
           --listen-peer-urls=$PEER_SCHEME://0.0.0.0:2380 --initial-advertise-peer-urls=$PEER_SCHEME://${{name}}:2380 \
           --listen-client-urls=$CLIENT_SCHEME://0.0.0.0:2379 --advertise-client-urls=$CLIENT_SCHEME://${{name}}:2379 $FLAGS
     ready: {log: ready to serve client requests}
