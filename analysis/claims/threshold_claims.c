@@ -237,7 +237,7 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     struct threshold_data data;
-    struct threshold_data scoped; /* of a region or a hop */
+    struct threshold_data scoped; /* of a region, a request or a hop */
     if (spec->threshold_count == 0 || !judging->query->is_fine) {
         return;
     }
@@ -253,14 +253,14 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
         }
         if (limit.spec->hop.to != NULL) {
             limit.data = &scoped;
-        } else if (limit.spec->region != NULL) {
+        } else if (limit.spec->scope != NULL) {
             limit.data = &scoped;
             judging->query->is_fine =
                 threshold_data_load_region(&scoped, judging->query->results,
-                                           judging->asked->cells[cell].id, limit.spec->region,
+                                           judging->asked->cells[cell].id, limit.spec->scope,
                                            judging->query->err) &&
                 threshold_data_load_waits(&scoped, judging->query->results,
-                                          judging->asked->cells[cell].id, limit.spec->region,
+                                          judging->asked->cells[cell].id, limit.spec->scope,
                                           judging->query->err);
         }
         if (!load(judging, &limit)) {

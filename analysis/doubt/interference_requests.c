@@ -100,7 +100,7 @@ static bool is_doubted(struct judging *judging, uint32_t cell,
     if (is_unsent ? !is_about_requests : metric != THRESHOLD_LATENCY) {
         return false;
     }
-    const bool has_worst_case = threshold->region == NULL && threshold->than == NULL &&
+    const bool has_worst_case = threshold->scope == NULL && threshold->than == NULL &&
                                 threshold->hop.to == NULL &&
                                 (metric == THRESHOLD_LATENCY || metric == THRESHOLD_SUCCESS ||
                                  metric == THRESHOLD_FAILURES || metric == THRESHOLD_AVAILABILITY);

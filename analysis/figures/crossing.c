@@ -107,8 +107,8 @@ bool crossing_is_in(const struct spec_threshold *asked, const struct run_result 
     threshold_data_init(&data);
     if (asked->hop.to != NULL) {
         threshold_data_set_hop(&data, result, asked);
-    } else if (asked->region != NULL) {
-        set_region(&data, result, asked->region);
+    } else if (asked->scope != NULL) {
+        set_region(&data, result, asked->scope);
     } else {
         set_run(&data, result, asked);
     }
@@ -180,7 +180,7 @@ static bool take_times(void *context, const struct results_row *row)
 {
     struct search *search = context;
     const char *text = row->values[1].text;
-    if (search->asked->region != NULL) {
+    if (search->asked->scope != NULL) {
         threshold_data_add_bins(&search->one.latency, text);
     } else {
         vec_clear(&search->bytes);
@@ -214,7 +214,7 @@ static bool search_times(struct search *search, struct results *results, int64_t
     static const char of_runs[] =
         "SELECT r.seed, hex(s.share) FROM run_share s JOIN run r "
         "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) ORDER BY r.seed";
-    const char *region = search->asked->region;
+    const char *region = search->asked->scope;
     char id[24];
     (void)snprintf(id, sizeof(id), "%lld", (long long)cell_id);
     const char *parameters[] = {id, region};

@@ -38,7 +38,8 @@
  *     in-flight      max                        numbers      no
  *
  * The last four are about a hop between real programs, `{from:api,to:db}`. Latency, failures and
- * amplification accept the same tags.
+ * amplification accept the same tags. Latency, success, failures and goodput also accept
+ * `{request:login}`, for the HTTP requests with that name or tag (requests.c).
  *
  * Failures are operations that were not answered well; with a tag those whose last error has that
  * name (`failures{status:timeout}`). No share counts operations that the end of a run cut off

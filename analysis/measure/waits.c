@@ -46,15 +46,15 @@ static void on_complete(struct measure *measure, const struct sq_operation *oper
     }
 }
 
-static void add_bins(const char *prefix, const struct histogram *histogram, const char *region,
-                     struct run_result *result)
+void waits_add_bins(const char *prefix, const struct histogram *histogram, const char *scope,
+                    struct run_result *result)
 {
     const struct histogram_span span = histogram_span(histogram);
     for (uint32_t bin = span.first; bin < span.end; bin++) {
         if (histogram->bins[bin] > 0) {
             char name[RESULT_METRIC_SIZE];
             (void)snprintf(name, sizeof(name), "%s%" PRIu64 "%s%s", prefix, histogram_bin_lo(bin),
-                           region[0] != '\0' ? " " : "", region);
+                           scope[0] != '\0' ? " " : "", scope);
             result_add_metric(result, name, histogram->bins[bin]);
         }
     }
@@ -80,8 +80,8 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
             }
         }
         const char *name = region > 0 ? spec->regions[region - 1].name : "";
-        add_bins(WAITS_TIMEOUT, &waits->timeouts, name, result);
-        add_bins(WAITS_UNFINISHED, &waits->unfinished, name, result);
+        waits_add_bins(WAITS_TIMEOUT, &waits->timeouts, name, result);
+        waits_add_bins(WAITS_UNFINISHED, &waits->unfinished, name, result);
     }
 }
 

@@ -3,11 +3,12 @@
  * How long the requests without a response had waited. Latency thresholds need this, because the
  * latency of a run has only the successful requests.
  *
- * A run has a metric "PREFIX NS" for each histogram bin with such requests, and "PREFIX NS REGION"
- * for those of a region's clients. Its value is their number. */
+ * A run has a metric "PREFIX NS" for each histogram bin with such requests, and "PREFIX NS SCOPE"
+ * for those of a region or a named request. Its value is their number. */
 #ifndef SQUALL_ANALYSIS_WAITS_H
 #define SQUALL_ANALYSIS_WAITS_H
 
+#include "analysis/run/result.h"
 #include "sim/spec/status.h"
 
 #define WAITS_PREFIX  "waited."
@@ -20,5 +21,9 @@ static inline bool waits_has_timed_out(const struct sq_operation *operation)
 {
     return operation->status == SQ_E_TIMEOUT && status_failure_of(operation) == SQ_E_TIMEOUT;
 }
+
+/* `scope` is "" for all requests. */
+void waits_add_bins(const char *prefix, const struct histogram *histogram, const char *scope,
+                    struct run_result *result);
 
 #endif

@@ -272,6 +272,7 @@ CREATE TABLE IF NOT EXISTS claim(
   expected INTEGER NOT NULL CHECK(expected IN(0,1)), line INTEGER, message TEXT NOT NULL, replay TEXT NOT NULL) STRICT;
 -- what clients that stand in a region saw in a run, by its place in the scenario; columns as in run. recovered: 1 back
 -- for good after recovery_ns, 0 never, NULL: nothing struck, or nothing is known
+-- A row with the name 'request:NAME' is about the requests that a threshold names. It has no attempts, up_ns or recovery.
 CREATE TABLE IF NOT EXISTS region(
   run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, ord INTEGER NOT NULL, name TEXT NOT NULL,
   offered INTEGER NOT NULL, attempts INTEGER NOT NULL, ok INTEGER NOT NULL, cut_off INTEGER NOT NULL,

@@ -133,4 +133,5 @@ SELECT c.label, g.name region, count(*) runs, sum(g.offered) offered, 1.0*sum(g.
   (SELECT min(lo)/1e6 FROM up WHERE up.cell_id=c.cell_id AND up.name=g.name AND 2*upto>=n_all) p50_ms,
   (SELECT min(lo)/1e6 FROM up WHERE up.cell_id=c.cell_id AND up.name=g.name AND 100*upto>=99*n_all) p99_ms,
   avg(g.recovery_ns)/1e9 recovery_s, sum(g.recovered=0) never_recovered
-FROM region g JOIN run r USING(run_id) JOIN cell c USING(cell_id) GROUP BY c.cell_id, g.name ORDER BY c.cell_id, g.ord;
+FROM region g JOIN run r USING(run_id) JOIN cell c USING(cell_id) WHERE g.name NOT GLOB 'request:*'
+GROUP BY c.cell_id, g.name ORDER BY c.cell_id, g.ord;

@@ -255,6 +255,9 @@ static void add_asks(const struct run_spec *spec, struct text *asks)
         if (strcmp(asked->metric, "outage") == 0) {
             text_add(asks, "outage_ns\n");
         }
+        if (asked->request != NULL) {
+            text_printf(asks, "%s\n", asked->scope);
+        }
         if (asked->window_ns > 0) {
             threshold_mcr_name(asked->window_ns, name, sizeof(name));
             text_printf(asks, "%s\n", name);

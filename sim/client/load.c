@@ -188,7 +188,8 @@ static void on_vu(void *context, struct sched_event *event);
 static void push(struct load *load, int64_t time_ns,
                  void (*fire)(void *context, struct sched_event *event), uint64_t word)
 {
-    if (time_ns >= load->end_ns) {
+    if (time_ns >= load->end_ns &&
+        !(fire == on_vu && workload_is_amid(load->spec, &source_at(load, (uint32_t)word)->asks))) {
         return;
     }
     struct sched_event *event = sched_push(&load->world->sched, time_ns, NULL);
@@ -457,7 +458,8 @@ static void on_vu(void *context, struct sched_event *event)
     const struct spec_relief *relief = &world->spec->relief;
     const bool is_scaled = (source < load->user_count) != (source < load->active_count);
     load->scaled.changed += is_scaled;
-    if (source >= load->active_count) {
+    if (source >= load->active_count &&
+        (is_scaled || !workload_is_amid(load->spec, &source_at(load, source)->asks))) {
         load->scaled.due += is_scaled;
         source_at(load, source)->is_resting = true;
         return;

@@ -191,11 +191,13 @@ static void draw_request(struct workload *workload, struct workload_source *sour
 
 /* ------------------------------------------------------------------------------- HTTP requests */
 
-static uint32_t draw_http_index(const struct spec_load *spec, struct rng *rng)
+static uint32_t draw_http_index(const struct spec_load *spec, struct workload_source *source)
 {
     uint32_t low = 0;
     uint32_t high = spec->request_count - 1;
-    const uint64_t drawn = rng_below(rng, spec->requests[high].weight_end);
+    const uint64_t total = spec->requests[high].weight_end;
+    const uint64_t drawn =
+        spec->is_listed ? source->count % total : rng_below(&source->amounts, total);
     while (low < high) {
         const uint32_t middle = low + (high - low) / 2;
         if (drawn < spec->requests[middle].weight_end) {
@@ -207,11 +209,17 @@ static uint32_t draw_http_index(const struct spec_load *spec, struct rng *rng)
     return low;
 }
 
+bool workload_is_amid(const struct spec_load *spec, const struct workload_source *source)
+{
+    return spec->is_listed &&
+           source->count % spec->requests[spec->request_count - 1].weight_end > 0;
+}
+
 static uint32_t choose_http_index(const struct spec_load *spec, struct workload_source *source)
 {
     const uint32_t logged =
         spec->access_count > 0 ? spec->accesses[source->count % spec->access_count].request : 0;
-    return logged > 0 ? logged - 1 : draw_http_index(spec, &source->amounts);
+    return logged > 0 ? logged - 1 : draw_http_index(spec, source);
 }
 
 /* Turns the operation, whose key is drawn, into the load's request with this index. */

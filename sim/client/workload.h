@@ -83,4 +83,8 @@ struct sq_step *workload_add_step(struct workload_call *call, uint32_t kind, uin
 /* The call as an operation, filled in as by workload_draw. */
 struct sq_operation workload_end_call(struct workload *workload, const struct workload_call *call);
 
+/* Has the source begun the listed requests, and not finished them? As k6 finishes an iteration,
+ * such a user continues after its load or stage has ended. */
+bool workload_is_amid(const struct spec_load *spec, const struct workload_source *source);
+
 #endif

@@ -72,6 +72,7 @@ struct spec_http_texts {
 
 struct spec_http_request {
     const char *name;
+    struct spec_http_texts tags;
     const char *method;
     const char *path;
     const char *headers;     /* lines that end with CR LF; "": none */
@@ -95,6 +96,16 @@ struct spec_http_request {
     const struct spec_http_capture *captures; /* sim/spec/http_session.h */
     uint32_t capture_count;
 };
+
+/* Is this the request's name, or one of its tags? */
+static inline bool spec_http_is_called(const struct spec_http_request *request, const char *name)
+{
+    bool is_called = request->name != NULL && strcmp(request->name, name) == 0;
+    for (uint32_t i = 0; i < request->tags.count; i++) {
+        is_called = is_called || strcmp(request->tags.items[i], name) == 0;
+    }
+    return is_called;
+}
 
 struct spec_http_wire {
     uint32_t magic; /* SPEC_HTTP_MAGIC; 0: the operation is no HTTP request */

@@ -6,6 +6,7 @@
 #include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/spec/fault_background.h"
+#include "sim/spec/http.h"
 #include "sim/spec/load_shape.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
@@ -163,7 +164,11 @@ static bool counts_failures(const struct run_spec *spec, const struct spec_thres
     const bool is_in_region =
         threshold->region == NULL ||
         (load->region > 0 && strcmp(spec->regions[load->region - 1].name, threshold->region) == 0);
-    return counts[threshold->limit.metric] && is_in_region && !threshold->is_elsewhere &&
+    bool has_all = threshold->request == NULL || load->request_count > 0;
+    for (uint32_t i = 0; threshold->request != NULL && i < load->request_count; i++) {
+        has_all = has_all && spec_http_is_called(&load->requests[i], threshold->request);
+    }
+    return counts[threshold->limit.metric] && is_in_region && has_all && !threshold->is_elsewhere &&
            (threshold->hop.to == NULL || strcmp(threshold->hop.from, load->name) == 0);
 }
 
@@ -172,7 +177,7 @@ bool part_measures_failures(const struct run_spec *spec, const struct spec_load 
 {
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *threshold = &spec->thresholds[i];
-        const bool is_own = threshold->region != NULL || threshold->hop.to != NULL;
+        const bool is_own = threshold->scope != NULL || threshold->hop.to != NULL;
         const bool sees_all = threshold->status == NULL && (is_own || !is_hidden);
         if (counts_failures(spec, threshold, load) &&
             (sees_all || demands_failures(&threshold->limit))) {

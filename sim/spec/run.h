@@ -285,6 +285,7 @@ struct spec_load {
     uint32_t steps_min;         /* of a transaction */
     uint32_t steps_max;
     bool is_paired; /* closed loop: each user updates a key and then reads it, again and again */
+    bool is_listed; /* `requests` are sent in their order, each as often as its weight says */
     uint32_t read_back_count; /* latest writes that are read back after a restart */
     enum spec_loss loss;
     uint32_t value_bytes;     /* padding of an update */

@@ -8,6 +8,10 @@
 #include "sim/spec/place.h"
 
 #include <stdint.h>
+#include <string.h>
+
+#define THRESHOLD_SCOPE_SIZE 64
+#define THRESHOLD_SCOPES_MAX 64
 
 enum threshold_metric {
 #define METRIC(symbol, ...) THRESHOLD_##symbol,
@@ -87,6 +91,8 @@ struct spec_threshold {
     struct spec_estimate_tags estimate; /* of unavailability and downtime */
     struct spec_hop_tags hop;
     const char *region;     /* of the tag {region:ireland}: only its clients; NULL: all */
+    const char *request;    /* of the tag {request:login}: only those HTTP requests; NULL: all */
+    const char *scope;      /* names the results of either: "ireland" or "request:login" */
     const char *expression; /* "p(99) < 250ms" as written */
     struct spec_place place;
     const char *cell;  /* "rate=9/s", of the tag {cell:rate=9/s}: only of cells whose label contains
@@ -98,5 +104,15 @@ struct spec_threshold {
     const char *than;
     uint32_t than_cell; /* that cell's number in the plan, which sets it; meaningless elsewhere */
 };
+
+/* Does the threshold with this index name a request that no earlier one names? */
+static inline bool spec_threshold_adds_request(const struct spec_threshold *all, uint32_t index)
+{
+    bool is_new = all[index].request != NULL;
+    for (uint32_t i = 0; i < index && is_new; i++) {
+        is_new = all[i].request == NULL || strcmp(all[i].request, all[index].request) != 0;
+    }
+    return is_new;
+}
 
 #endif

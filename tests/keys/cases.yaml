@@ -1057,7 +1057,7 @@ exceptions:
     reason: It needs an image, which tests/cli/kernel/watchdog.sh has.
   - keys: "load.*.requests* load.*.login* load.*.reaches client.retry.retryOnStatus"
     kinds: anywhere
-    reason: They need an HTTP server, which tests/cli/engine/http.sh and http_records.sh have.
+    reason: They need an HTTP server, which tests/cli/engine/http.sh, http_names.sh and http_records.sh have.
   - keys: "client.*.failureOnStatus client.retry.retryOnNoResponse client.outlierDetection.alwaysEjectOne"
     kinds: anywhere
     reason: They need an HTTP server that ends attempts in several ways, which tests/cli/engine/endings.sh has.

@@ -27,8 +27,14 @@
 static const struct schema_key request_keys[] = {
     {.name = "name",
      .type = SCHEMA_NAME,
-     .description = "Name by which a sweep or an override refers to the request",
+     .description = "Name by which a sweep, an override or a threshold refers to the request, as "
+                    "in latency{request:checkout}",
      .example = "checkout"},
+    {.name = "tags",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_NAME,
+     .description = "Further names for thresholds, which several requests can share",
+     .example = "static"},
     {.name = "weight",
      .type = SCHEMA_COUNT,
      .initial = "1",
@@ -434,12 +440,23 @@ static struct spec_http_texts read_texts(struct build *build, struct view view, 
     return (struct spec_http_texts){texts, count};
 }
 
+static struct spec_http_texts read_tags(struct build *build, struct view view)
+{
+    const uint32_t count = view_count(view, "tags");
+    const char **tags = (const char **)arena_alloc_array(build->arena, count, sizeof(*tags));
+    for (uint32_t i = 0; i < count; i++) {
+        tags[i] = view_item_text(view, "tags", i);
+    }
+    return (struct spec_http_texts){tags, count};
+}
+
 static struct spec_http_request read_request(struct build *build, struct view view)
 {
     static const enum spec_http_operation operations[] = {
         SPEC_HTTP_OTHER, SPEC_HTTP_READ, SPEC_HTTP_WRITE, SPEC_HTTP_READ, SPEC_HTTP_WRITE};
     struct spec_http_request request = {
         .name = view_text(view, "name"),
+        .tags = read_tags(build, view),
         .method = view_has(view, "method") ? view_text(view, "method") : "GET",
         .path = view_text(view, "path"),
         .headers = read_headers(build, view),
@@ -544,9 +561,11 @@ static struct spec_http_request *read_login(struct build *build, struct view vie
     for (uint32_t i = 0; i < count; i++) {
         const struct view step = view_item(view, "login", i);
         steps[i] = read_request(build, step);
-        if (view_has(step, "operation") || view_number(step, "weight", 1) != 1) {
+        if (view_has(step, "operation") || view_number(step, "weight", 1) != 1 ||
+            view_has(step, "tags")) {
             build_complain(build, step, NULL, MISTAKE_INAPPLICABLE_KEY,
-                           "a step of the login has no 'operation' or 'weight': remove the key");
+                           "a step of the login has no 'operation', 'weight' or 'tags': remove "
+                           "the key");
         }
     }
     return steps;
@@ -692,6 +711,10 @@ void build_http_requests(struct build *build, struct view view, struct spec_load
     const uint32_t target = load->client.target_group;
     if (target >= spec->group_count || spec->groups[target].model == NULL) {
         return;
+    }
+    if (load->is_listed && view_count(view, "requests") == 0) {
+        build_complain(build, view_at(view, "workload"), "order", MISTAKE_MISSING_PREREQUISITE,
+                       "'listed' requires 'requests'");
     }
     if (!spec_reaches_protocol(spec, &spec->groups[target], SPEC_PROTOCOL_HTTP)) {
         static const char *const keys[] = {"requests", "login", "reaches"};

@@ -317,6 +317,7 @@ static void read_workload(struct build *build, struct view view, struct spec_loa
     load->delete_share = (uint64_t)view_number(view, "deletes", 0);
     read_read_back(build, view, load);
     load->is_paired = view_number(view, "order", 0) == 1;
+    load->is_listed = view_number(view, "order", 0) == 2;
     if (load->is_paired && !spec_load_is_closed(load)) {
         build_complain(build, view, "order", MISTAKE_MISSING_PREREQUISITE,
                        "update-then-read needs virtual users: the executor must be constant-vus or "

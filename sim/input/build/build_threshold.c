@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/input/predicate.h"
+#include "sim/spec/http.h"
 #include "sim/spec/program.h"
 
 #include <stdlib.h>
@@ -160,6 +161,56 @@ static void check_region(struct build *build, const struct yaml_node *metric,
     }
 }
 
+static bool sends(const struct run_spec *spec, const char *name)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        for (uint32_t k = 0; k < load->request_count && !spec_is_detector(spec, i); k++) {
+            if (spec_http_is_called(&load->requests[k], name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The regions, and the different requests of the thresholds so far and of this one. */
+static uint32_t count_scopes(const struct run_spec *spec, const char *request)
+{
+    uint32_t count = spec->region_count + 1;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        count += spec_threshold_adds_request(spec->thresholds, i) &&
+                 strcmp(spec->thresholds[i].request, request) != 0;
+    }
+    return count;
+}
+
+static void check_request(struct build *build, const struct yaml_node *metric,
+                          const struct spec_threshold *threshold)
+{
+    static const uint32_t measured = 1U << THRESHOLD_LATENCY | 1U << THRESHOLD_SUCCESS |
+                                     1U << THRESHOLD_FAILURES | 1U << THRESHOLD_GOODPUT;
+    const char *why = NULL;
+    if (threshold->request == NULL) {
+        return;
+    }
+    if ((measured >> threshold->limit.metric & 1) == 0 || threshold->than != NULL ||
+        threshold->status != NULL || threshold->region != NULL || threshold->hop.to != NULL) {
+        why = "'request:' applies only to latency, success, failures and goodput, and combines "
+              "only with 'cell:'";
+    } else if (!sends(build->spec, threshold->request)) {
+        why = "no entry of a load's 'requests' has this 'name' or tag: add it there";
+    } else if (strlen(threshold->scope) >= THRESHOLD_SCOPE_SIZE) {
+        why = "the name of the request is too long: shorten it";
+    } else if (count_scopes(build->spec, threshold->request) > THRESHOLD_SCOPES_MAX) {
+        why = "the thresholds name too many requests: let some share a tag";
+    }
+    if (why != NULL) {
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_INVALID_TAG, "%s: %s",
+                   metric->text, why);
+    }
+}
+
 /* Removes the tags of a hop from a metric that accepts them. An invalid port becomes UINT32_MAX. */
 static struct spec_hop_tags take_hop(struct arena *arena, const char **metric)
 {
@@ -293,7 +344,7 @@ static void set_allowed_latency(const struct build *build, struct spec_threshold
         const struct threshold *limit = &other->limit;
         if (limit->metric == THRESHOLD_LATENCY && other->hop.to == NULL &&
             (limit->comparison == THRESHOLD_LESS || limit->comparison == THRESHOLD_LESS_EQUAL) &&
-            covers(other->cell, threshold->cell) && covers(other->region, threshold->region) &&
+            covers(other->cell, threshold->cell) && covers(other->scope, threshold->scope) &&
             limit->value > threshold->limit.latency_ns_allowed &&
             has_default_wait(build, limit->value)) {
             threshold->limit.latency_ns_allowed = limit->value;
@@ -318,6 +369,9 @@ void build_thresholds(struct build *build)
         const char *shown = metric;
         const char *than = take_tag(build->arena, "than:", &metric);
         const char *region = take_tag(build->arena, "region:", &metric);
+        const char *request = take_tag(build->arena, "request:", &metric);
+        const char *scope =
+            request != NULL ? arena_printf(build->arena, "request:%s", request) : region;
         const struct spec_hop_tags hop = take_hop(build->arena, &metric);
         if (map->items[index]->count == 0) {
             diag_demand(build->diag, map->keys[index]->place, map->keys[index]->width,
@@ -332,7 +386,9 @@ void build_thresholds(struct build *build)
                                                .cell = cell,
                                                .than = than,
                                                .hop = hop,
-                                               .region = region};
+                                               .region = region,
+                                               .request = request,
+                                               .scope = scope};
             if (!predicate_metric(build->arena, metric, &threshold, &err)) {
                 const struct yaml_node *key = map->keys[index];
                 diag_error(build->diag, key->place, key->width,
@@ -345,6 +401,7 @@ void build_thresholds(struct build *build)
                 check_service(build, map->keys[index], &threshold);
                 check_than(build, map->keys[index], &threshold);
                 check_region(build, map->keys[index], &threshold);
+                check_request(build, map->keys[index], &threshold);
                 check_hop(build, map->keys[index], &threshold);
                 check_recovery_test(build, map->keys[index], &threshold);
                 check_can_fail(build, text, &threshold);

@@ -144,10 +144,14 @@ static const struct schema_key workload_keys[] = {
      .example = "256"},
     {.name = "order",
      .type = SCHEMA_CHOICE,
-     .choices = "random|update-then-read",
+     .choices = "random|update-then-read|listed",
      .initial = "random",
-     .description = "Order of operations. With update-then-read, each virtual user updates a key "
-                    "and then reads it, and the configured read and update proportions are ignored",
+     .description =
+         "Order of operations. With update-then-read, each virtual user updates a key "
+         "and then reads it, and the configured read and update proportions are "
+         "ignored. With listed, each virtual user, or a load with an arrival rate, goes "
+         "through the HTTP 'requests' in order, and sends each 'weight' times. A virtual "
+         "user finishes the list even after its load or stage has ended",
      .example = "update-then-read"},
     {.name = "valueSize",
      .type = SCHEMA_SIZE,
@@ -354,7 +358,8 @@ static const struct schema_key load_keys[] = {
      .form = SCHEMA_LIST,
      .object = &http_request_object,
      .description = "HTTP requests, for a target with 'protocol: http'. Each operation is one of "
-                    "them, chosen at random by weight. Default: GET /",
+                    "them, chosen at random by weight unless 'workload.order' is listed. Default: "
+                    "GET /",
      .example = "[{path: /items, weight: 9}, {method: POST, path: /orders}]"},
     {.name = "login",
      .form = SCHEMA_LIST,

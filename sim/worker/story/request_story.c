@@ -53,6 +53,38 @@ static bool is_in_time(const struct request_question *question, int64_t time_ns)
 
 /* ---------------------------------------------------------------------------- a load's request */
 
+/* Only the load's flow knows which of its `requests` an operation was. */
+static bool is_called(const struct world *world, const struct sq_operation *operation,
+                      const char *name)
+{
+    const struct spec_load *load = &world->spec->loads[operation->load];
+    const struct request_flow *flow = flows_at(&world->flows, operation->load);
+    if (flow == NULL || load->requests == NULL) {
+        return false;
+    }
+    const struct flow_request *requests = flow->requests.items;
+    uint32_t at = 0;
+    for (uint32_t end = flow->requests.count; at < end;) {
+        const uint32_t middle = at + ((end - at) / 2);
+        if (requests[middle].start_ns < operation->intended) {
+            at = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    for (; at < flow->requests.count && requests[at].start_ns == operation->intended; at++) {
+        const bool has_same_end =
+            requests[at].end_ns == FLOW_NEVER
+                ? operation->status == SQ_E_TIMEOUT
+                : requests[at].end_ns + operation->excused == operation->completed;
+        if (has_same_end &&
+            spec_http_is_called(&load->requests[requests[at].labels[FLOW_KIND]], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_candidate(const struct choice *choice, const struct sq_operation *operation)
 {
     const struct run_spec *spec = choice->world->spec;
@@ -60,6 +92,9 @@ static bool is_candidate(const struct choice *choice, const struct sq_operation 
     if (operation->load >= spec->load_count || spec_is_detector(spec, operation->load) ||
         !is_in_time(choice->question, operation->intended)) {
         return false;
+    }
+    if (threshold != NULL && threshold->request != NULL) {
+        return is_called(choice->world, operation, threshold->request);
     }
     const uint32_t region = spec->loads[operation->load].region;
     return threshold == NULL || threshold->region == NULL ||
@@ -503,7 +538,7 @@ void request_story_of_threshold(const struct seed_request *run, const struct run
 static bool is_general(const struct spec_threshold *threshold)
 {
     const enum threshold_metric metric = threshold->limit.metric;
-    return threshold->hop.to == NULL && threshold->region == NULL && threshold->status == NULL &&
+    return threshold->hop.to == NULL && threshold->scope == NULL && threshold->status == NULL &&
            metric != THRESHOLD_LATENCY && metric != THRESHOLD_OUTAGE &&
            metric != THRESHOLD_AMPLIFICATION && metric != THRESHOLD_RECOVERY &&
            metric != THRESHOLD_GAUGE && metric != THRESHOLD_COUNTER;
