@@ -1,18 +1,22 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Extracts the settings of a k6 script, in JavaScript or TypeScript, without running it.
+ * Extracts the settings of a k6 script, in JavaScript or TypeScript.
  *
- * The result is a mapping with two keys. 'options' has the exported options. 'functions' maps the
- * name of each exported function to lists of what it does, also through the functions that it
- * calls: 'sleep' (arguments), 'request', 'timeout' (of requests), 'call' (of code in other
- * files) and 'repetition' (loops and batches with requests or sleeps). A third key, 'assignment',
- * lists statements that change the options afterwards.
+ * The result is a mapping. 'options' has the exported options, and 'assignment' a statement that
+ * changes them afterwards. There, literals and top-level constants are evaluated. Any other
+ * expression becomes a scalar with its source text and `is_bad` set.
  *
- * With `has_requests`, a function also has the list 'http', with the 'method', 'url', 'body' and
- * 'params' of each request. In a URL, SCRIPT_UNKNOWN stands for each part that is computed.
+ * 'functions' maps the name of each exported function to the actions of one call (iteration.h):
  *
- * Literals and top-level constants are evaluated. Any other expression becomes a scalar with its
- * source text and `is_bad` set. */
+ *     request       a list with each request that it sends
+ *     timeout       a list with the timeout of each request that has one
+ *     http          with `has_requests`, the 'url', 'method', 'body', 'params' and 'group' of each.
+ *                   SCRIPT_UNKNOWN stands for each computed part of a URL or a group.
+ *     sleep         the least and the most seconds that it sleeps in total
+ *     parallel      the first place that sends requests in parallel
+ *     abort         the first place that may end it with an error, if further actions follow
+ *     refusal       why its requests cannot be counted
+ *     unknownSleep  why its sleeps cannot be summed */
 #ifndef SQUALL_IMPORT_SCRIPT_H
 #define SQUALL_IMPORT_SCRIPT_H
 

@@ -4,6 +4,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#define EXPRESSION_BYTES 80 /* shown of a computed value */
+
 bool token_is(const struct token *token, const char *texts)
 {
     while (*texts != '\0') {
@@ -19,6 +21,83 @@ bool token_is(const struct token *token, const char *texts)
 const struct token *token_skip(const struct token *token)
 {
     return token + token->span + 1;
+}
+
+struct range token_inside(const struct token *bracket)
+{
+    return (struct range){bracket + 1, bracket + bracket->span};
+}
+
+const struct token *token_until(const struct token *at, const struct token *end, const char *texts)
+{
+    while (at < end && !token_is(at, texts)) {
+        at = token_skip(at);
+    }
+    return at < end ? at : end;
+}
+
+const struct token *token_expression_end(const struct token *at)
+{
+    const struct token *begin = at;
+    while (at->kind != TOKEN_END && !token_is(at, ", ; ) ] }")) {
+        const bool follows_value =
+            at > begin && (at[-1].kind != TOKEN_SIGN || token_is(at - 1, ") ] } ++ --"));
+        if (follows_value && at->kind == TOKEN_WORD &&
+            (at->line > at[-1].line || token_is(at, "export"))) {
+            break;
+        }
+        at = token_skip(at);
+    }
+    return at;
+}
+
+const char *token_unescape(struct arena *arena, const char *text, size_t length)
+{
+    char *plain = arena_alloc(arena, length + 1);
+    char *to = plain;
+    for (size_t i = 0; i < length; i++) {
+        const bool is_escape = text[i] == '\\' && i + 1 < length;
+        const char letter = text[is_escape ? ++i : i];
+        if (is_escape && (letter == 'u' || letter == 'x')) {
+            return NULL;
+        }
+        *to++ = (char)(!is_escape      ? letter
+                       : letter == 'n' ? '\n'
+                       : letter == 't' ? '\t'
+                       : letter == 'r' ? '\r'
+                                       : letter);
+    }
+    return plain;
+}
+
+const char *token_text(struct arena *arena, const struct token *token)
+{
+    if (token->kind == TOKEN_STRING) {
+        return token_unescape(arena, token->text + 1, token->length < 2 ? 0 : token->length - 2);
+    }
+    char *text = arena_alloc(arena, token->length + 1);
+    char *to = text;
+    for (uint32_t i = 0; i < token->length; i++) {
+        if (token->kind != TOKEN_NUMBER || token->text[i] != '_') {
+            *to++ = token->text[i];
+        }
+    }
+    return text;
+}
+
+const struct yaml_node *token_computed(struct arena *arena, const char *path, struct range range)
+{
+    const struct token *first = range.begin;
+    const struct token *last = range.end > first ? range.end - 1 : first;
+    const size_t length = (size_t)(last->text + last->length - first->text);
+    const bool is_long = length > EXPRESSION_BYTES;
+    struct yaml_node *node =
+        yaml_scalar_new(arena, (struct spec_place){path, first->line, first->column},
+                        arena_printf(arena, "%.*s%s", is_long ? EXPRESSION_BYTES : (int)length,
+                                     first->text, is_long ? "..." : ""));
+    node->width = first->length;
+    node->is_bad = true;
+    return node;
 }
 
 static const char *skip_blanks(const char *at)
@@ -68,7 +147,7 @@ static bool is_word_byte(char byte)
 static const char *token_end(const char *at, const struct token *previous, enum token_kind *kind)
 {
     const bool follows_value = previous->kind == TOKEN_SIGN
-                                   ? token_is(previous, ") ] } <")
+                                   ? token_is(previous, ") ] } < ++ --")
                                    : previous->kind != TOKEN_END && !token_is(previous, "return");
     if (strchr("'\"`", *at) != NULL || (*at == '/' && !follows_value)) {
         return quoted_end(at, kind);
@@ -82,10 +161,14 @@ static const char *token_end(const char *at, const struct token *previous, enum 
         return at;
     }
     *kind = TOKEN_SIGN;
-    if (strncmp(at, "...", 3) == 0) {
-        return at + 3;
+    static const char operators[] =
+        "... === !== **= ||= &&= ?\?= >>> => == != <= >= && || ?? ?. ++ "
+        "-- += -= *= /= %= |= &= ^= ** << >>";
+    struct token sign = {.text = at, .length = (uint32_t)strnlen(at, 3)};
+    while (sign.length > 1 && !token_is(&sign, operators)) {
+        sign.length--;
     }
-    return at + (*at == '=' && (at[1] == '>' || at[1] == '=') ? 2 : 1);
+    return at + (token_is(&sign, "?.") && isdigit((unsigned char)at[2]) ? 1 : sign.length);
 }
 
 /* Returns the line of a bracket without a partner, or 0. */

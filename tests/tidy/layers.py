@@ -9,7 +9,7 @@ WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'si
 CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
 IMPORT = ['sim/base/', 'sim/spec/', 'sim/input/',
           *(f'sim/import/{name}.h' for name in ('account', 'document', 'draft', 'import', 'kinds', 'outline', 'script',
-                                                'survey', 'token'))]
+                                                'iteration', 'survey', 'token'))]
 # The directories that evaluate a campaign. Each may include only those before it.
 PHASES = [f'analysis/{name}/' for name in ('outcome', 'figures', 'claims', 'doubt', 'tables', 'answer', 'evaluate')]
 DECIDING = ('analysis/claims/', 'analysis/doubt/', 'analysis/evaluate/')

@@ -28,6 +28,7 @@ struct k6 {
     struct import *import;
     const struct yaml_node *functions;
     struct k6_traits traits;
+    struct k6_requests requests;
     bool is_single; /* there is one load */
 };
 
@@ -168,61 +169,84 @@ static void put_stages(const struct load *load, bool has_rates)
 static void put_think_time(struct load *load)
 {
     struct import *import = load->import;
-    const struct yaml_node *sleeps = import_find(load->actions, "sleep");
-    bool is_known = true;
-    for (uint32_t i = 0; i < import_length(sleeps); i++) {
-        const int64_t ns = import_number(import, sleeps->items[i], IMPORT_DURATION);
-        const char *guess = last_operand(import, sleeps->items[i], IMPORT_DURATION);
-        is_known = is_known && ns >= 0;
-        load->think_ns += ns >= 0 ? ns : guess != NULL ? ns_of(guess) : NS_PER_S;
-        load->think_ns = load->think_ns < RUN_MAX_NS ? load->think_ns : RUN_MAX_NS;
+    const struct yaml_node *sleep = import_find(load->actions, "sleep");
+    const struct yaml_node *unknown = yaml_find(load->actions, "unknownSleep");
+    const struct yaml_node *parallel = yaml_find(load->actions, "parallel");
+    const int64_t least_ns = sleep ? import_number(import, sleep->items[0], IMPORT_DURATION) : 0;
+    const int64_t most_ns = sleep ? import_number(import, sleep->items[1], IMPORT_DURATION) : 0;
+    if (unknown != NULL) {
+        k6_request_refuse(import, unknown, unknown->text);
+    } else if (parallel != NULL && most_ns <= 0) {
+        k6_request_refuse(import, parallel,
+                          "these requests run in parallel and no sleep limits their rate, but a "
+                          "virtual user of squall sends one at a time");
     }
-    if (sleeps != NULL) {
-        import_put(import, load->to, "thinkTime",
-                   import_format_ns(import, load->think_ns / load->requests), sleeps)
-            ->remark =
-            is_known ? arena_printf(import->arena,
-                                    "check this: the sum of the sleep() calls, each counted once%s",
-                                    load->requests > 1 ? ", per request" : "")
-                     : "placeholder: the script computes the argument of sleep()";
+    if (most_ns <= 0) {
+        return;
     }
+    const char *least = import_format_ns(import, least_ns / load->requests);
+    const char *most = import_format_ns(import, most_ns / load->requests);
+    load->think_ns = (least_ns + most_ns) / 2;
+    import_put(import, load->to, "thinkTime",
+               least_ns == most_ns ? least
+                                   : arena_printf(import->arena, "{min: %s, max: %s}", least, most),
+               sleep)
+        ->remark = load->requests > 1 ? "the sleeps of an iteration, per request" : NULL;
 }
 
-static void read_actions(struct k6 *k6, struct load *load)
+/* The timeout that all requests have, or else k6's default. */
+static int64_t read_timeout(const struct load *load)
 {
     struct import *import = load->import;
-    const struct yaml_node *requests = import_find(load->actions, "request");
     const struct yaml_node *timeouts = import_find(load->actions, "timeout");
-    const struct yaml_node *calls = import_find(load->actions, "call");
-    const struct yaml_node *repetitions = import_find(load->actions, "repetition");
-    int64_t timeout_ns = -1;
-    import_miss(import, repetitions, "squall counts the contents of a loop or a batch once");
-    if (import_length(requests) > 1) {
-        import_miss(import, requests,
-                    "squall sends these %" PRIu32 " requests in a random order, and to one target",
-                    requests->count);
+    bool is_common = import_length(timeouts) == load->requests;
+    for (uint32_t i = 1; i < import_length(timeouts); i++) {
+        is_common = is_common && yaml_is_same(timeouts->items[0], timeouts->items[i]);
     }
-    k6->traits.has_several_requests |= import_length(requests) > 1;
+    if (!is_common) {
+        import_miss(import, timeouts, "all requests of a load have the same timeout in squall");
+        return TIMEOUT_NS;
+    }
+    const struct outline *own =
+        import_copy(import, load->client, "timeout", timeouts->items[0], IMPORT_MS);
+    for (uint32_t i = 1; i < timeouts->count; i++) {
+        (void)import_value(import, timeouts->items[i], IMPORT_MS);
+    }
+    return own != NULL && ns_of(own->value) > 0 ? ns_of(own->value) : TIMEOUT_NS;
+}
+
+static void read_actions(struct k6 *k6, struct load *load, const char *name)
+{
+    struct import *import = load->import;
+    const struct yaml_node *refusal = yaml_find(load->actions, "refusal");
+    const bool has_sleep = yaml_find(load->actions, "sleep") != NULL ||
+                           yaml_find(load->actions, "unknownSleep") != NULL;
+    if (refusal != NULL) {
+        k6_request_refuse(import, refusal, refusal->text);
+        return;
+    }
+    import_miss(import, yaml_find(load->actions, "parallel"),
+                "squall sends these requests one after the other, and k6 in parallel");
+    import_miss(import, yaml_find(load->actions, "abort"),
+                "squall continues an iteration after this failure");
     import_ignore(import, load->actions, "request");
     if (import->is_http) {
-        k6_request_read(import, import_find(load->actions, "http"),
+        k6_request_read(&k6->requests, import_find(load->actions, "http"),
+                        &(struct k6_scenario){.name = name != NULL ? name : "default",
+                                              .tags = import_find(load->from, "tags")},
                         load->to != NULL
                             ? load->to
                             : outline_at(outline_at(import->draft, "load"), "application"));
     }
-    import_miss(import, calls, "squall does not read the sleeps and requests in other files");
-    if (import_length(requests) == 1 && import_length(timeouts) == 1) {
-        const struct outline *own =
-            import_copy(import, load->client, "timeout", timeouts->items[0], IMPORT_MS);
-        timeout_ns = own == NULL ? -1 : ns_of(own->value);
-    } else {
-        import_miss(import, timeouts, "squall cannot tell which requests have this timeout");
-    }
-    timeout_ns = timeout_ns > 0 ? timeout_ns : TIMEOUT_NS;
-    k6->traits.timeout_ns = timeout_ns > k6->traits.timeout_ns ? timeout_ns : k6->traits.timeout_ns;
-    k6->traits.has_long_iterations = k6->traits.has_long_iterations || calls != NULL ||
-                                     repetitions != NULL || import_length(requests) > 1 ||
-                                     import_find(load->actions, "sleep") != NULL;
+    k6->traits.timeout_ns = max_i64(read_timeout(load), k6->traits.timeout_ns);
+    k6->traits.has_several_requests |= load->requests > 1;
+    k6->traits.has_long_iterations |= load->requests > 1 || has_sleep;
+}
+
+static void find_actions(const struct k6 *k6, struct load *load, const char *function)
+{
+    load->actions = yaml_find(k6->functions, function);
+    load->requests = max_i64(import_length(import_find(load->actions, "request")), 1);
 }
 
 /* ----------------------------------------------------------------------------------- executors */
@@ -255,8 +279,10 @@ static void read_arrivals(struct k6 *k6, const struct load *load, enum executor 
         outline_put(load->client, "callers", "1", "all VUs share that limit");
         k6->traits.can_drop = true;
     }
-    import_miss(import, import_find(load->actions, "sleep"),
-                "with an arrival rate, a sleep occupies a VU in k6, but not in squall");
+    static const char reason[] =
+        "with an arrival rate, a sleep occupies a VU in k6, but not in squall";
+    import_miss(import, yaml_find(load->actions, "sleep"), reason);
+    import_miss(import, yaml_find(load->actions, "unknownSleep"), reason);
 }
 
 /* squall has no load that ends after a number of iterations, except for one per VU. */
@@ -281,6 +307,11 @@ static void read_iterations(struct k6 *k6, struct load *load, enum executor exec
     outline_put(load->to, "vus", "1", NULL);
     put_optional(load, (struct import_field){"vus", "vus", IMPORT_COUNT}, "10");
     put_think_time(load);
+    if (load->think_ns == 0 && count != NULL && yaml_find(load->actions, "request") != NULL) {
+        k6_request_refuse(import, count,
+                          "a load ends after a duration, and no sleep tells how long these "
+                          "iterations take");
+    }
     const int64_t each = executor == SHARED && vus > 0 ? (iterations + vus - 1) / vus : iterations;
     const __int128 paced_ns = (__int128)each * load->think_ns;
     const int64_t limit_ns = import_number(import, import_find(load->from, limit_key), IMPORT_MS);
@@ -356,8 +387,7 @@ static void read_load(struct k6 *k6, const struct yaml_node *from, const char *n
         return;
     }
     const struct yaml_node *exec = import_find(from, "exec");
-    load.actions = yaml_find(k6->functions, exec == NULL ? "default" : import_peek(from, "exec"));
-    load.requests = max_i64(import_length(import_find(load.actions, "request")), 1);
+    find_actions(k6, &load, exec == NULL ? "default" : import_peek(from, "exec"));
     if (load.actions == NULL) {
         import_miss(import, exec, "squall found no requests or sleeps in this function");
     }
@@ -370,7 +400,7 @@ static void read_load(struct k6 *k6, const struct yaml_node *from, const char *n
         load.start_ns = ns_of(put_required(import, from, load.to, start, "0s"));
     }
     read_executor(k6, &load, (enum executor)executor);
-    read_actions(k6, &load);
+    read_actions(k6, &load, name);
     import_ignore(import, from, "exec|tags|env|preAllocatedVUs|gracefulStop|gracefulRampDown");
 }
 
@@ -387,6 +417,29 @@ static void put_defaults(struct import *import)
     outline_put(outline_at(client, "retry"), "maxAttempts", "1", "k6 does not retry");
 }
 
+/* k6 calls setup and teardown once, and another exported function only for a scenario. */
+static void leave_other_functions(const struct k6 *k6, const struct yaml_node *scenarios)
+{
+    for (uint32_t i = 0; i < import_length(k6->functions); i++) {
+        const char *name = k6->functions->keys[i]->text;
+        const struct yaml_node *actions = k6->functions->items[i];
+        bool is_used = strcmp(name, "default") == 0 && import_length(scenarios) == 0;
+        for (uint32_t k = 0; k < import_length(scenarios); k++) {
+            const char *exec = import_peek(scenarios->items[k], "exec");
+            is_used = is_used || strcmp(name, *exec != '\0' ? exec : "default") == 0;
+        }
+        if (k6->import->is_http && (strcmp(name, "setup") == 0 || strcmp(name, "teardown") == 0)) {
+            const struct yaml_node *refusal = yaml_find(actions, "refusal");
+            import_miss(
+                k6->import, refusal != NULL ? refusal : yaml_find(actions, "request"),
+                "squall sends only the requests of iterations. For a login, add the key 'login'");
+        }
+        if (!is_used) {
+            account_ignore(&k6->import->account, actions);
+        }
+    }
+}
+
 void k6_read(struct import *import, const struct yaml_node *documents)
 {
     const struct yaml_node *document = documents->items[0];
@@ -396,6 +449,7 @@ void k6_read(struct import *import, const struct yaml_node *documents)
     const struct yaml_node *thresholds = import_find(options, "thresholds");
     struct k6 k6 = {.import = import,
                     .functions = inner == NULL ? NULL : import_find(document, "functions"),
+                    .requests = {.import = import, .tags = import_find(options, "tags")},
                     .is_single = import_length(scenarios) <= 1};
     put_defaults(import);
     for (uint32_t i = 0; i < import_length(scenarios); i++) {
@@ -413,15 +467,19 @@ void k6_read(struct import *import, const struct yaml_node *documents)
                     "from its command line.");
     }
     if (outline_is_empty(outline_at(import->draft, "load"))) {
-        struct load placeholder = {.import = import,
-                                   .actions = yaml_find(k6.functions, "default"),
-                                   .client = outline_at(import->draft, "client")};
-        read_actions(&k6, &placeholder);
+        struct load placeholder = {.import = import, .client = outline_at(import->draft, "client")};
+        find_actions(&k6, &placeholder, "default");
+        read_actions(&k6, &placeholder, NULL);
         k6.traits.has_duration = true;
     }
-    k6_threshold_read(import, thresholds, &k6.traits);
+    const struct yaml_node *limit = import_find(options, "rps");
+    limit = limit != NULL ? limit : import_find(options, "minIterationDuration");
+    if (limit != NULL && k6.functions != NULL) {
+        k6_request_refuse(import, limit, "squall has no equivalent of this limit on the rate");
+    }
+    k6_threshold_read(import, thresholds, &k6.traits, &k6.requests);
     import_miss(import, inner == NULL ? NULL : import_find(document, "assignment"),
                 "the script changes its options when it runs");
-    import_ignore(import, k6.functions, "setup|teardown|handleSummary");
+    leave_other_functions(&k6, scenarios);
     import_ignore(import, options, "ext|cloud|tags|summaryTrendStats|summaryTimeUnit|systemTags");
 }

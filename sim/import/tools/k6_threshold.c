@@ -13,12 +13,10 @@ static const struct metric {
     const char *ours;
     enum metric_kind kind;
 } metrics[] = {{"http_req_duration", "latency", REQUEST_TIME},
-               {"http_req_duration{expected_response:true}", "latency", REQUEST_TIME},
                {"grpc_req_duration", "latency", REQUEST_TIME},
                {"iteration_duration", "latency", ITERATION_TIME},
                {"http_req_failed", "failures", FAILURES},
                {"http_reqs", "goodput", RATE},
-               {"http_reqs{expected_response:true}", "goodput", RATE},
                {"iterations", "goodput", ITERATION_RATE},
                {"dropped_iterations", "dropped", DROPS}};
 
@@ -109,8 +107,44 @@ static void read_limit(struct import *import, const struct metric *metric,
     }
 }
 
+/* Converts the key of a threshold, such as "http_req_duration{name:login}". Returns the reason why
+ * it has no equivalent, or NULL. */
+static const char *read_metric(struct k6_requests *requests, const char *key, struct metric *metric)
+{
+    static const char successes[] = "expected_response:true";
+    struct arena *arena = requests->import->arena;
+    const char *open = key + strcspn(key, "{");
+    const char *name = arena_strndup(arena, key, (size_t)(open - key));
+    const char *close = strrchr(open, '}');
+    const char *problem = "squall has no such metric or tag";
+    for (uint32_t row = 0; row < ARRAY_COUNT(metrics); row++) {
+        *metric = text_is_same_word(metrics[row].theirs, name) ? metrics[row] : *metric;
+    }
+    if (metric->ours == NULL || *open == '\0') {
+        return metric->ours == NULL ? problem : NULL;
+    }
+    if (close == NULL || !text_glob("http_*", name)) {
+        return problem;
+    }
+    char *selector = arena_strndup(arena, open + 1, (size_t)(close - open - 1));
+    char *implied = metric->kind == FAILURES ? NULL : strstr(selector, successes);
+    if (implied != NULL) {
+        const char *rest = implied + strlen(successes);
+        rest += strspn(rest, ", ");
+        memmove(implied, rest, strlen(rest) + 1);
+    }
+    if (*selector == '\0') {
+        return NULL;
+    }
+    const char *tag = k6_request_select(requests, selector, &problem);
+    if (tag != NULL) {
+        metric->ours = arena_printf(arena, "\"%s{request:%s}\"", metric->ours, tag);
+    }
+    return problem;
+}
+
 void k6_threshold_read(struct import *import, const struct yaml_node *thresholds,
-                       const struct k6_traits *traits)
+                       const struct k6_traits *traits, struct k6_requests *requests)
 {
     if (thresholds != NULL && thresholds->kind == YAML_SCALAR) {
         (void)import_value(import, thresholds, IMPORT_COUNT);
@@ -118,17 +152,13 @@ void k6_threshold_read(struct import *import, const struct yaml_node *thresholds
     for (uint32_t i = 0; i < import_length(thresholds) && thresholds->kind == YAML_MAPPING; i++) {
         const struct yaml_node *list = thresholds->items[i];
         const bool is_list = list->kind == YAML_SEQUENCE;
-        const struct metric *metric = NULL;
-        for (uint32_t row = 0; row < ARRAY_COUNT(metrics); row++) {
-            metric = text_is_same_word(metrics[row].theirs, thresholds->keys[i]->text)
-                         ? &metrics[row]
-                         : metric;
+        struct metric metric = {0};
+        const char *problem = read_metric(requests, thresholds->keys[i]->text, &metric);
+        if (problem != NULL) {
+            import_miss(import, list, "%s", problem);
         }
-        if (metric == NULL) {
-            import_miss(import, list, "squall has no such metric or tag");
-        }
-        for (uint32_t j = 0; metric != NULL && j < (is_list ? list->count : 1); j++) {
-            read_limit(import, metric, is_list ? list->items[j] : list, traits);
+        for (uint32_t j = 0; problem == NULL && j < (is_list ? list->count : 1); j++) {
+            read_limit(import, &metric, is_list ? list->items[j] : list, traits);
         }
     }
 }

@@ -5,7 +5,7 @@
 #ifndef SQUALL_IMPORT_K6_THRESHOLD_H
 #define SQUALL_IMPORT_K6_THRESHOLD_H
 
-#include "sim/import/import.h"
+#include "sim/import/tools/k6_request.h"
 
 /* What the imported loads can show. */
 struct k6_traits {
@@ -17,6 +17,6 @@ struct k6_traits {
 };
 
 void k6_threshold_read(struct import *import, const struct yaml_node *thresholds,
-                       const struct k6_traits *traits);
+                       const struct k6_traits *traits, struct k6_requests *requests);
 
 #endif
