@@ -148,6 +148,25 @@ static void test_client(void)
     }
 }
 
+/* A slow HTTP server that closes each connection. */
+static void test_server(void)
+{
+    static const char head[] = "HTTP/1.0 200 OK\r\n\r\n";
+    static struct sockaddr_in address = {.sin_family = AF_INET};
+    address.sin_port = __builtin_bswap16(PORT);
+    const long listener = CALL(SYS_socket, AF_INET, SOCK_STREAM);
+    CALL(SYS_bind, listener, ARG(&address), sizeof(address));
+    CALL(SYS_listen, listener, 4);
+    for (;;) {
+        const long socket = CALL(SYS_accept, listener);
+        keep(buffer, CALL(SYS_read, socket, ARG(buffer), sizeof(buffer)));
+        sleep_ms(10);
+        CALL(SYS_sendto, socket, ARG(head), sizeof(head) - 1, MSG_NOSIGNAL);
+        keep_number(CALL(SYS_sendto, socket, ARG(buffer), sizeof(buffer), MSG_NOSIGNAL));
+        CALL(SYS_close, socket);
+    }
+}
+
 static void test_machine(void)
 {
     const uint64_t cycles = __builtin_ia32_rdtsc();
@@ -173,6 +192,7 @@ void begin(const long *stack)
      : test == 't' ? test_threads
      : test == 'n' ? test_network
      : test == 'c' ? test_client
+     : test == 's' ? test_server
                    : test_machine)();
     CALL(SYS_pause, 0);
 }
