@@ -239,6 +239,7 @@ int main(int argc, char **argv)
 {
     address.sin_port = htons(REDIS_PORT);
     listener = (int)require(socket(AF_INET, SOCK_STREAM, 0));
+    require(setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)));
     require(bind(listener, (struct sockaddr *)&address, sizeof(address)));
     require(listen(listener, EVENTS));
     if (argc == 3 && strcmp(argv[1], "serve") == 0) {
