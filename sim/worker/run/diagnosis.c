@@ -92,9 +92,12 @@ void diagnosis_suspect(const struct control_subject *subject, struct run_result 
     const bool is_harmed = is_unchecked && (result->suspect_until_ns > 0 ||
                                             (spec->mix != NULL && result->violations.count > 0));
     const bool needs_time = is_low && part_has_threshold(spec, THRESHOLD_RECOVERY);
+    /* A load that squall could never deliver has its doubt, and nothing to recover to. */
+    const bool is_locked_out = result->ok == 0 && limit_note_has_lost_program(world);
     result->is_suspect = false;
-    if ((!is_harmed && !is_low && world->work == NULL) || (is_allowed(result) && !needs_time) ||
-        !part_has_diagnosis(spec) || is_explained(spec, result)) {
+    if (is_locked_out || (!is_harmed && !is_low && world->work == NULL) ||
+        (is_allowed(result) && !needs_time) || !part_has_diagnosis(spec) ||
+        is_explained(spec, result)) {
         return;
     }
     const struct fault_span faults = fault_span_of(&(struct fault_span_options){.spec = spec},
