@@ -12,7 +12,6 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
-#include "sim/migrate/migrate.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -326,8 +325,9 @@ bool results_seeds(struct results *results, const char *table, struct vec *seeds
 
 /* The deterministic tables, each in the order of its key. */
 static const char *const digest_queries[] = {
-    ("SELECT scenario_id, name, sha256, " MIGRATE_DIGESTED_YAML
-     ", schema_version FROM scenario ORDER BY scenario_id"),
+    /* The hash tells these two apart. A migration renames one, which must not change a digest. */
+    ("SELECT scenario_id, name, sha256, replace(yaml, 'requestDistribution: ycsb', "
+     "'requestDistribution: zipfian'), schema_version FROM scenario ORDER BY scenario_id"),
     "SELECT * FROM build ORDER BY build_id",
     "SELECT * FROM cell ORDER BY cell_id",
     "SELECT * FROM cell_param ORDER BY cell_id,name",

@@ -13,11 +13,6 @@
 
 #define RESULTS_FORMAT 4
 
-/* SQL for the column `yaml` in the digest of a results file, which a migration must not change.
- * The scenario's hash tells the two names apart. */
-#define MIGRATE_DIGESTED_YAML                                                                      \
-    "replace(yaml, 'requestDistribution: ycsb', 'requestDistribution: zipfian')"
-
 struct results;
 struct run_bundle;
 
