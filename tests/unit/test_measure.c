@@ -6,6 +6,8 @@
 #include "analysis/measure/measure.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/core/request_flows.h"
+#include "sim/spec/http.h"
 #include "tests/unit/harness.h"
 #include "sim/spec/outage.h"
 #include "tests/unit/result_metric.h"
@@ -20,10 +22,16 @@ static struct spec_threshold asked[] = {
     {.metric = "gauge", .gauge = {.name = "nodes.agreed-after-us"}, .expression = "max < 1"},
     {.metric = "gauge", .gauge = {.name = "client.taken-again"}, .expression = "avg < 1"},
     {.metric = "gauge", .gauge = {.name = "presence.missing"}, .expression = "max < 1"},
+    {.metric = "latency",
+     .text = "latency",
+     .expression = "max < 1s",
+     .request = "login",
+     .scope = "request:login"},
 };
+static struct spec_http_request requests[] = {{.name = "login"}, {.name = "items"}};
 static struct spec_region region = {.name = "ireland"};
 static struct spec_load loads[] = {
-    {.name = "there", .duration_ns = INT64_MAX, .region = 1},
+    {.name = "there", .duration_ns = INT64_MAX, .region = 1, .requests = requests},
     {.name = "sharded", .duration_ns = INT64_MAX, .client = {.copies = 4}},
 };
 static const struct spec_outage outage = {.kind = OUTAGE_KILL, .within_ns = NS_PER_S};
@@ -148,6 +156,25 @@ static void play(struct measures *measures, struct kv_history *history)
     }
 }
 
+/* One of two logins succeeds, and so does another request. */
+static void finish_with_logins(struct measures *measures, struct run_result *result)
+{
+    static const struct flow_request sent[] = {
+        {.end_ns = 1}, {.end_ns = 1, .error = 500}, {.end_ns = 1, .labels[FLOW_KIND] = 1}};
+    struct flows flows;
+    flows_init(&flows);
+    const uint32_t index = flows_add(&flows, &(struct request_flow){.role = FLOW_LOAD});
+    vec_append_all(&flows_at(&flows, index)->requests, sent, ARRAY_COUNT(sent));
+    measures->run.flows = &flows;
+    measures_finish(measures, measures->run.spec->limit_ns, result);
+    measures->run.flows = nullptr;
+    flows_release(&flows);
+    REQUIRE(result->regions.count == 2);
+    const struct result_region *logins = vec_at(&result->regions, 1);
+    CHECK_EQUAL(logins->offered, 2);
+    CHECK_EQUAL(logins->ok, 1);
+}
+
 TEST(measure, every_row_puts_something_into_the_result)
 {
     static struct measures measures;
@@ -173,7 +200,7 @@ TEST(measure, every_row_puts_something_into_the_result)
     }
     measures_on_life(&measures, &(struct sq_life_event){.node = 0, .what = SQ_LIFE_BOOT});
     metrics_finish(&measures.run.metrics, spec.limit_ns, &result);
-    measures_finish(&measures, spec.limit_ns, &result);
+    finish_with_logins(&measures, &result);
     CHECK(metric_of(&result, "client.stale avg") == 0);            /* freshness */
     CHECK(metric_of(&result, "raft.election-time-us max") == 1e6); /* shown, elections */
     CHECK(metric_of(&result, "nodes.agreed-after-us max") == 1e6); /* agreement */
@@ -194,7 +221,6 @@ TEST(measure, every_row_puts_something_into_the_result)
     CHECK(metric_of(&result, "outage.away_ns:there") == 9e9);
     CHECK(metric_of(&result, "gone") == 1); /* endings */
     CHECK(metric_of(&result, "gray_up_up_s") > 0);
-    REQUIRE(result.regions.count == 1);
     CHECK_EQUAL(((const struct result_region *)vec_at(&result.regions, 0))->ok, 2);
     result_release(&result);
     kv_history_release(&history);
