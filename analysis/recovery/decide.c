@@ -337,8 +337,9 @@ static bool mitigate(struct deciding *deciding, enum spec_probe probe)
                                   (outcome == ARM_DEGRADED || outcome == ARM_STUCK);
     const bool expects_backlog = !deciding->test->is_implied || outcome == ARM_DRAINING ||
                                  arm_series_is_storm(&deciding->arms->of[ARM_DOUBLED]);
-    *request = lengthen(deciding->arms,
-                        VERDICT_LONGER_FACTOR * (expects_backlog ? VERDICT_LONGER_FACTOR : 1));
+    *request =
+        lengthen(deciding->arms, expects_backlog ? VERDICT_LONGER_FACTOR * VERDICT_LONGER_FACTOR
+                                                 : VERDICT_LONGER_FACTOR);
     return (outcome != ARM_DRAINING && !may_hide_backlog) || request->until_ns == 0;
 }
 

@@ -75,8 +75,7 @@ static void postgres_closed(struct process *process, struct connection *connecti
     disconnect(link, SQ_E_UNAVAILABLE);
 }
 
-/* The server closes this connection when it has signaled the backend, whose statement then fails.
- */
+/* The server signals the backend, whose statement then fails, and closes this connection. */
 static void cancel_statement(struct postgres_link *link)
 {
     char request[8 + sizeof(link->backend_key)];
