@@ -13,7 +13,7 @@ time: {warmup: 0s, limit: 8s}
 system:
   model: process
   nodes: 1
-  options: {command: [./slow, 100], setup: [touch, data], ready: {port: 6379}, connections: 1, reads: any}
+  options: {command: [./slow, 100], setup: [touch, data], ready: {port: 6379}, connections: 1, reads: any, onTimeout: wait}
 load:
   users: {rate: 8/s, arrivals: uniform, workload: {readProportion: 100%}}
 client: {timeout: 500ms, deadline: none, lateAnswers: ignore, retry: {maxAttempts: 2, backoff: none, retryOn: [timeout]}}
@@ -101,7 +101,7 @@ measure()
 expect 0 PASS -- measure old
 sed 's/service_ms \* 1000/service_ms * 1500/' "$root/tests/process/slow_server.c" | ${CC:-cc} -xc -o app/slow - || exit 2
 expect 0 PASS -- measure new
-expect 99 'worse +latency p\(50\) \.* 151ms [^0-9]+, 101ms ' ' 100% ' -- squall compare old new
+expect 99 'worse +latency p\(50\) \.* 152ms [^0-9]+, 101ms ' ' 100% ' -- squall compare old new
 expect 0 '!worse +latency' -- squall compare old old
 expect 0 ' 8/s +uu ' -- storm map --load 4/s..8/s/2 --trigger 0.2s..1s/2
 
