@@ -79,9 +79,9 @@ expect_outcome 0 -- run "${loose[@]}" --baseline charged
 expect 0 -- cmp <(squall gate charged --format json | jq '.outcomes[0].cells[0].latency') <(jq '.outcomes[0].cells[0].latency' "$json")
 
 # A verdict must hold at half and at double the costs, until they are written.
-expect_outcome 3 "$close" -- run "$(costs 2ms)"
-expect_outcome 3 "$close" -- run "$(costs 4ms)"
-expect 0 -- squall calibrate s.yaml --allow-processes "$(costs 4ms)" --set system.cpuCosts=./costs.yaml
+expect_outcome 3 "$close" -- run "$(costs 1500us)"
+expect_outcome 3 "$close" -- run "$(costs 3ms)"
+expect 0 -- squall calibrate s.yaml --allow-processes "$(costs 3ms)" --set system.cpuCosts=./costs.yaml
 expect 99 -- run --set system.cpuCosts=./costs.yaml
 storm=(--set thresholds=null --set time.limit=10s --set load.users.rate=10/s
     --set 'client={timeout: 500ms, deadline: none, retry: {maxAttempts: 4, backoff: none}}'

@@ -187,7 +187,7 @@ time: {warmup: 0s, limit: 8s}
 system:
   model: process
   nodes: 1
-  options: {command: [sh, -c, '$0 ${0%/*}/host & exec $1 100', ./forked, ./slow], ready: {port: 6379}, connections: 1, reads: any}
+  options: {command: [sh, -c, '$0 ${0%/*}/host & exec $1 100', ./forked, ./slow], ready: {port: 6379}, connections: 1, reads: any, onTimeout: wait}
 load:
   users: {rate: 8/s, arrivals: uniform, workload: {readProportion: 100%}}
 client: {timeout: 500ms, deadline: none, lateAnswers: ignore, retry: {maxAttempts: 2, backoff: none, retryOn: [timeout]}}
