@@ -40,7 +40,7 @@ END
 cat >>twice.yaml <<'END'
 client: {timeout: 300ms, deadline: none, retry: {maxAttempts: 3}}
 faults:
-  - {name: stall, kind: NodeChaos, action: pause, selector: {group: back}, at: 500ms, duration: 400ms}
+  - {name: stall, kind: NodeChaos, action: pause, selector: {group: back}, at: 500ms, duration: 390ms}
 checks:
   - always: {name: stored-once, selector: {group: back}, command: 'test -s orders && test -z "$(sort orders | uniq -d)"'}
 END
